@@ -9,6 +9,7 @@ import { until } from '../../../../test/helpers/until.ts'
 import { DEVICE_INTERFACE } from '../../src/agent/messages.ts'
 import { Agent, type AgentOptions, devices } from '../../src/agent.ts'
 import { Inventory } from '../../src/index.ts'
+import { czmqDevice } from '../bed/command.ts'
 import { captureWarnings } from '../bed/warnings.ts'
 
 /** An id that has no account and no group. */
@@ -112,6 +113,54 @@ describeOnLinux('access to an agent', () => {
         const anonymous = invoke(proxy, 'tables', [])
         await (isOpen ? anonymous : rejects(anonymous, /needs a token/))
       })
+  })
+
+  it('must be restricted on TCP, even with a certificate', async () => {
+    const options = { address: 'tcp://127.0.0.1:*', certificate: Certificate.generate() }
+    for (const more of [{}, { clients: '*' }])
+      await rejects(async () => {
+        await using _agent = await start(top, { ...options, ...more })
+      }, /Anybody who knows the public key/)
+    await rejects(async () => {
+      await using _agent = await start(top, { address: [`ipc://${top}/a`, options.address], rules: [] })
+    }, /Anybody could connect/)
+  })
+
+  it('must be restricted on the command line too, with a private secret key', async () => {
+    const file = `${top}/key`
+    await Certificate.generate().save(file)
+    chmodSync(`${file}_secret`, 0o444)
+    const args = [
+      'agent',
+      '--host',
+      `127.0.0.1:${await freePort('tcp')}`,
+      '--nameserver',
+      names.address,
+      '--address',
+      'tcp://127.0.0.1:*',
+    ]
+    match((await czmqDevice(args)).err, /Anybody could connect/)
+    match((await czmqDevice([...args, '--certificate', file, '--clients', top])).err, /--allow-exposed/)
+  })
+
+  it('by exec() needs the rights to exec and run, to enter for sudo, and to transfer for input', async () => {
+    const needs = { exec: {}, run: {}, enter: { sudo: true }, transfer: { read: () => null } }
+    await using agent = await start(createFolder(0o700), {
+      authentication: { validate: (name) => ({ name, roles: [] }) },
+      rules: Object.keys(needs).map((method) => ({
+        deny: 'call',
+        users: [`no ${method}`],
+        names: [`${DEVICE_INTERFACE}.${method}`],
+      })),
+      otherwise: 'allow',
+    })
+    await using context = new Context({ timeout: 60_000, connectTimeout: 60_000 })
+    const proxy = context.connect(String(agent.addresses[0]), DEVICE_INTERFACE)
+    for (const [method, options] of Object.entries(needs)) {
+      const exec = (token: string) => invoke(proxy, 'exec', ['absent', 'id', options], { token })
+      await rejects(exec(`no ${method}`), new RegExp(`may not call ${DEVICE_INTERFACE}.${method}`))
+      await rejects(exec('ada'), /absent/)
+    }
   })
 
   it('causes a warning for a legacyAddress on TCP', async () => {

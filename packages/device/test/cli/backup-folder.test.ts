@@ -44,6 +44,11 @@ describe('a backup folder', () => {
     )
   })
 
+  it('is created for its owner only', async () => {
+    const { path } = await BackupFolder.open(join(top(), 'configs'), [])
+    equal(statSync(path).mode & 0o777, 0o700)
+  })
+
   it('rewrites a file only if its content has changed, and sets its mode to 0600', async () => {
     const folder = await BackupFolder.open(join(top(), 'new/configs'), ['r1'])
     const file = join(folder.path, 'r1')

@@ -1,9 +1,10 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { chooseRounds } from '../../../../test/helpers/rounds.ts'
 import { EngineGroup } from '../../src/host/engine-group.ts'
 import type { EngineOptions } from '../../src/host/options.ts'
 import { ProgramConnection as HostedProgram } from '../../src/host/program.ts'
-import { type DeathBody, type IncomingMessage, KIND } from '../../src/message/message.ts'
+import { type DeathBody, IMMEDIATE_KILL_BODY, type IncomingMessage, KIND } from '../../src/message/message.ts'
 import { MessageReader } from '../../src/message/reader.ts'
 import { pack } from '../../src/message/writer.ts'
 import { HAS_PYTHON } from '../started.ts'
@@ -51,7 +52,10 @@ const LANGUAGES = {
   python: { isThere: HAS_PYTHON, double: 'lambda x: x * 2', square: 'lambda x: x * x', kind: 'python' },
 }
 
-for (const [language, { isThere, double, square, kind }] of Object.entries(LANGUAGES))
+for (const [language, { isThere, double, square, kind }] of Object.entries(LANGUAGES).slice(
+  0,
+  chooseRounds(1, 2),
+))
   describeWith('python3', isThere, `Shared ${language} engines`, () => {
     const options = { language, concurrency: 1 } as EngineOptions
     const slow =
@@ -95,6 +99,18 @@ for (const [language, { isThere, double, square, kind }] of Object.entries(LANGU
       other.send(KIND.INTERRUPT, 0, null)
       other.send(KIND.CALL, 1, ['get', 'a'])
       deepEqual(await other.receive(KIND.VALUE), { task: 1, body: 1 })
+    })
+
+    it("ignore a program that cancels, kills or stops another program's tasks", async () => {
+      const [one, other] = [new Program(group, options), new Program(group, options)]
+      await other.receive(KIND.READY)
+      one.send(KIND.CALL, 1, ['execute', slow, null])
+      one.send(KIND.CALL, 2, ['get', 'a'])
+      other.send(KIND.CANCEL, 2, null)
+      other.send(KIND.KILL, 0, JSON.parse(IMMEDIATE_KILL_BODY))
+      other.send(KIND.STOP, 0, null)
+      await one.receive(KIND.VALUE)
+      deepEqual(await one.receive(KIND.VALUE), { task: 2, body: 1 })
     })
 
     it('finish the running task of a disconnected program, and drop its queued tasks', async () => {

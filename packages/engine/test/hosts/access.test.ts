@@ -1,5 +1,5 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
-import { statSync } from 'node:fs'
+import { chmodSync, statSync } from 'node:fs'
 import { Certificate } from 'czmq'
 import type { FindOptions } from '../../src/index.ts'
 import { useMachines } from './machines.ts'
@@ -7,7 +7,7 @@ import { useMachines } from './machines.ts'
 const TCP = 'tcp://127.0.0.1:*'
 
 describe('A host of engines', () => {
-  const { nameserver, host, find, folder } = useMachines()
+  const { nameserver, host, find, folder, command } = useMachines()
 
   it('refuses to start on a public address without authentication', async () => {
     const certificate = Certificate.generate()
@@ -23,10 +23,34 @@ describe('A host of engines', () => {
     match(String(open.addresses), /^tcp:\/\/(?:127\.0\.0\.1|\[::1\]):\d+$/)
   })
 
+  it('needs authentication on the command line too, with a private secret key', async () => {
+    const file = `${folder()}/key`
+    await Certificate.generate().save(file)
+    chmodSync(`${file}_secret`, 0o444)
+    const args = ['--nameserver', (await nameserver()).address, '--address', TCP]
+    await rejects(command(...args).ready(), /anybody could connect/)
+    await rejects(command(...args, '--certificate', file, '--clients', folder()).ready(), /--allow-exposed/)
+  })
+
   it('creates an IPC socket that only its user can access', async () => {
     const path = `${folder()}/host`
     await host({ address: `ipc://${path}` })
     equal(statSync(path).mode & 0o077, 0)
+  })
+
+  it('shares an engine only within a session, and lets no program end private engines', async () => {
+    const { address } = await nameserver()
+    const served = await host({ nameserver: address })
+    const pids = await Promise.all(
+      [{ session: 'a' }, { session: 'a' }, { session: 'b' }, {}, {}].map(async (options) =>
+        (await find({ nameserver: address, ...options })).run(() => process.pid),
+      ),
+    )
+    deepEqual(
+      pids.map((each) => pids.indexOf(each)),
+      [0, 0, 2, 3, 4],
+    )
+    equal(await served.endSession(''), false)
   })
 
   it('serves only programs with known keys', async () => {

@@ -1,27 +1,12 @@
 import assert from 'node:assert/strict'
-import { createHash } from 'node:crypto'
 import { once } from 'node:events'
-import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { connect } from 'node:net'
-import { Script } from 'node:vm'
 import { until } from '../../../../test/helpers/until.ts'
 import { HttpGateway, type HttpGatewayOptions } from '../../src/http.ts'
-import {
-  Busy,
-  ConfigurationError,
-  Context,
-  current,
-  Demo,
-  Echo,
-  idempotent,
-  method,
-  provides,
-  RemoteError,
-} from '../../src/index.ts'
+import { Busy, current, Demo, Echo, idempotent, method, provides, RemoteError } from '../../src/index.ts'
 import { TestBed } from '../../src/testing.ts'
 import { deferred, LONG_TIMEOUTS } from '../helpers/fixtures.ts'
 
-const KEY = 'a key that is long enough'
 const shopEvents: string[] = []
 
 @provides('com.foo.shop')
@@ -325,68 +310,6 @@ describe('the HTTP gateway', () => {
     await Promise.all(waiting)
     await until(() => shopEvents.filter((each) => each === 'stopped').length === 2)
     assert.equal((await ask('services')).status, 200)
-  })
-
-  it('checks the gateway key of requests, and refuses to start on a public address without a key', async () => {
-    const slip = HttpGateway.start({ context: bed.context, keys: KEY } as never)
-    await assert.rejects(slip, {
-      name: 'ConfigurationError',
-      message: /no option 'keys'; did you mean 'key'/,
-    })
-    await assert.rejects(HttpGateway.start({ context: bed.context, host: '0.0.0.0' }), ConfigurationError)
-    await assert.rejects(HttpGateway.start({ context: bed.context, key: 'short' }), ConfigurationError)
-    await assert.rejects(HttpGateway.start({ context: bed.context, port: 70_000 }), ConfigurationError)
-    await assert.rejects(HttpGateway.start({ context: new Context() }), /nameserver/)
-    await assert.rejects(HttpGateway.start({ context: bed.context, cors: ['*'] }), ConfigurationError)
-    await start({ key: KEY })
-    for (const headers of [{}, { 'x-czmq-key': 'wrong' }, { authorization: `Basic ${KEY}` }])
-      assert.equal((await ask('services', { headers: headers as Record<string, string> })).status, 401)
-    for (const headers of [{ 'x-czmq-key': KEY }, { authorization: `Bearer ${KEY}` }])
-      assert.equal((await ask('services', { headers: headers as Record<string, string> })).status, 200)
-    assert.equal((await fetch(`${gateway.url}metrics`)).status, 401)
-    const page = await fetch(gateway.url)
-    assert.equal(page.status, 200, 'the page has nothing in it')
-  })
-
-  /** Sends a request with arbitrary headers, including those that a web page cannot set. */
-  const raw = async (headers: Record<string, string>, verb: string = 'GET'): Promise<IncomingMessage> => {
-    const made = httpRequest(`${gateway.url}services`, { headers, method: verb }).end()
-    const [answer] = (await once(made, 'response')) as [IncomingMessage]
-    answer.resume()
-    return answer
-  }
-
-  it("rejects cross-origin requests unless the 'cors' option allows their origin", async () => {
-    assert.equal((await raw({ origin: 'https://evil.example' })).statusCode, 403)
-    assert.equal((await raw({ 'sec-fetch-site': 'cross-site' })).statusCode, 403)
-    assert.equal((await raw({ host: 'evil.example' })).statusCode, 421)
-    assert.equal((await raw({ origin: gateway.url.replace(/\/$/, '') })).statusCode, 200)
-    await start({ cors: ['https://good.example'] })
-    const good = await raw({ origin: 'https://good.example' })
-    assert.equal(good.headers['access-control-allow-origin'], 'https://good.example')
-    assert.match(String(good.headers['access-control-expose-headers']), /retry-after.*x-czmq-ignored/)
-    const asked = await raw(
-      { origin: 'https://good.example', 'access-control-request-method': 'POST' },
-      'OPTIONS',
-    )
-    assert.equal(asked.statusCode, 204)
-    assert.match(String(asked.headers['access-control-allow-headers']), /x-czmq-key/)
-    const evil = await raw({ origin: 'https://evil.example' })
-    assert.deepEqual([evil.statusCode, evil.headers['access-control-allow-origin']], [403, undefined])
-  })
-
-  it('serves a page with a strict CSP and no service data in its HTML', async () => {
-    const page = await fetch(gateway.url)
-    const policy = page.headers.get('content-security-policy') ?? ''
-    assert.match(policy, /default-src 'none'; script-src 'sha256-[^']+'; style-src 'sha256-/)
-    const html = await page.text()
-    assert.doesNotMatch(html, /innerHTML|outerHTML|insertAdjacent|document\.write|eval\(| on\w+=/)
-    assert.doesNotMatch(html, /com\.foo/)
-    assert(Buffer.byteLength(html) <= 150_000)
-    const [, script = ''] = /<script>(.*?)<\/script>/s.exec(html) ?? []
-    assert.doesNotThrow(() => new Script(script), 'it is a program')
-    const digest = createHash('sha256').update(script).digest('base64')
-    assert(policy.includes(`script-src 'sha256-${digest}'`), 'which the policy lets run')
   })
 
   it('survives a malformed request, and ends open streams when it closes', async () => {

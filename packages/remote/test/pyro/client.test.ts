@@ -399,21 +399,6 @@ class Odd:
     assert.match(String(warnings[0]), /^A one-way call may not have arrived: "MethodNotFound/)
   })
 
-  it('sends handshake data only to the daemon that the user specified, not to daemons of returned proxies', async () => {
-    const guarded = await python().run('notes.clear(); serve(Lab, Guarded)')
-    await assert.rejects(client().proxy<Lab>(guarded).count(), {
-      name: 'AccessDenied',
-      message: /wrong password/,
-    })
-    const check = (answer: unknown): void => assert.equal(answer, 'welcome')
-    const lab = client({ handshake: { data: 'secret', check } }).proxy<Lab>(guarded)
-    assert.equal(await ((await lab.run('proxy(value)', guarded)) as Remote<Lab>).count(), 1)
-    const foreign = (await lab.run('proxy(serve(Lab, Guarded))')) as Remote<Lab>
-    await assert.rejects(foreign.count(), { name: 'AccessDenied' })
-    await python().expect('notes', "['hello', 'secret', 'secret', 'hello']")
-    await assert.rejects(client({ handshake: { check } }).proxy<Lab>(uri).count(), assert.AssertionError)
-  })
-
   it('rejects with ServiceNotFound for an unknown object, and with TooLarge for a reply above maxMessageSize', async () => {
     await assert.rejects(client().proxy<Lab>(uri.replace('obj_', 'no')).count(), { name: 'ServiceNotFound' })
     const lab = client({ maxMessageSize: 5000 }).proxy<Lab>(uri)

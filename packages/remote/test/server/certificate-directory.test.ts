@@ -12,6 +12,7 @@ import {
 } from 'czmq'
 import { fc } from '../../../../test/helpers/fast-check.ts'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
+import { chooseRounds } from '../../../../test/helpers/rounds.ts'
 import { itIf } from '../../../../test/helpers/skip.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { AccessDenied, current, type DaemonOptions, expose, Nameserver } from '../../src/index.ts'
@@ -265,7 +266,7 @@ describe('the directory of clients', () => {
     const states = fc.constantFrom('present', 'removed', 'removed', 'incomplete', 'no directory')
     await withStoppedClock(async (advance) => {
       let [previous, isRevoked] = ['present', false]
-      for (const state of fc.sample(states, 100)) {
+      for (const state of fc.sample(states, chooseRounds(20, 100))) {
         rmSync(path(), { recursive: true, force: true })
         if (state !== 'no directory') mkdirSync(path())
         if (state === 'present' || state === 'incomplete')

@@ -32,14 +32,22 @@ describe('the built package', () => {
     deepEqual(await Promise.all([text(child.stderr), once(child, 'exit')]), ['', [0, null]])
   })
 
-  for (const format of ['cjs', 'esm'] as const)
-    it(`explains in a ${format} bundle that the package must be external`, () => {
+  // Every system rejects this URL, as Windows rejects one that webpack has written on Linux
+  const foreignUrl = { 'import.meta.url': '"file:///encoded%2Fslash/index.js"' }
+  for (const [kind, format, define] of [
+    ['cjs', 'cjs', {}],
+    ['esm', 'esm', {}],
+    ['foreign', 'cjs', foreignUrl],
+  ] as const)
+    it(`explains in a ${kind} bundle that the package must be external`, () => {
       const bundled = buildSync({
         stdin: { contents: BUNDLED_PROGRAM, resolveDir: import.meta.dirname },
         bundle: true,
         external: ['koffi'],
         platform: 'node',
         format,
+        define,
+        banner: { js: kind === 'foreign' ? 'function __webpack_require__() {}' : '' },
         write: false,
         logLevel: 'silent',
       })

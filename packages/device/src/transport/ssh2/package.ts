@@ -69,7 +69,7 @@ export async function loadSsh2(about: Circumstances): Promise<Ssh2Package> {
   // A literal name in import() would make compilers try to resolve it
   const name: string = 'ssh2'
   try {
-    const loaded: { default: Ssh2Package } = await import(name)
+    const loaded: { default: Ssh2Package } = await import(/* webpackIgnore: true */ name)
     return loaded.default
   } catch (cause) {
     throw new DeviceError("transport 'ssh2' needs the package ssh2. Run npm install ssh2", {

@@ -81,6 +81,12 @@ describe('a packaged Electron app whose fuse runAsNode is off', () => {
       assert.match(String(error), /exit code 1 before it was ready.*fuse runAsNode is off, set command/s)
     })
 
+  it("lets an engine exit instead of crashing, although Chromium's sandbox is on for it", () => {
+    const error = String(app.run('nodeEngines').error)
+    assert.doesNotMatch(error, /SIG[A-Z]+|FATAL/)
+    assert.match(error, /exit code 1 before it was ready/)
+  })
+
   it('does not start again if command is another path of the app', () => {
     const command = app.resource('link')
     symlinkSync(app.resource('../app'), command)

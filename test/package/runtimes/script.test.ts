@@ -48,7 +48,7 @@ describe('node scripts/test/runtimes/main.mjs', () => {
   })
 
   it("selects the tests of @czmq/remote that concern Node's private details", () => {
-    for (const name of ['reserved-streams', 'unread-streams', 'libraries', 'members'])
+    for (const name of ['reserved-streams', 'unread-streams', 'answered-requests', 'libraries', 'members'])
       assert.ok(selectRemoteTests().includes(`packages/remote/test/calls/${name}.test.ts`), name)
   })
 

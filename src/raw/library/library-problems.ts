@@ -52,6 +52,10 @@ export function libraryNotFoundError(
   const lines = failures.map(
     ({ path, reason }) => `  ${path}: ${describeArchitectureMismatch(path) ?? reason}`,
   )
+  if (failures.some(({ reason }) => reason === 'not installed'))
+    lines.push(
+      'If the program was packaged elsewhere, see "Packaging for other platforms" in node_modules/czmq/docs/guide/bundling.md.',
+    )
   const only = chosen ? '\nCZMQ_LIBRARY is set, so nothing else was tried.' : ''
   return new CzmqError(
     'ERR_CZMQ_LIBRARY',

@@ -27,8 +27,8 @@ function bindResolver(): (host: string, family: number) => string | null {
   )
   const freeaddrinfo = libc.func('void freeaddrinfo(void *)')
   // `struct addrinfo` has four ints, the address size, and then two pointers whose order depends on the
-  // system
-  const word = koffi.sizeof('void *')
+  // system. Before 3.3.2, koffi's native file has no `sizeof`
+  const word = koffi.type('void *').size
   const addressOffset = 16 + (isLinux ? word : 2 * word)
   return (host, family) => {
     const hints = Int32Array.of(0, family, SOCK_STREAM, ...new Array<number>(9).fill(0))

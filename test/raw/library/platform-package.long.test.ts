@@ -181,5 +181,6 @@ describeWithC('the error for a library that cannot be loaded', () => {
       try { C.zsys_init() } catch (error) { console.log(error.message) }`
     const text = await print(hidden, { NODE_PATH: '' })
     assert.ok(text.includes(`\n  ${PACKAGE}: not installed\n`), text)
+    assert.match(text, /"Packaging for other platforms" in .*bundling\.md/)
   })
 })

@@ -1,5 +1,5 @@
-import { writeSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
+import { writeToStderr } from '../common/stderr.ts'
 import { ownUrl } from '../raw/library/own-file.ts'
 import { setExitMessage } from '../raw/threads/worker-cleanup.ts'
 import { setFirstExitStep } from './exit-hook.ts'
@@ -105,15 +105,6 @@ export function recordClosed(handle: Reportable): void {
 
 function formatReport(what: string, place: string): string {
   return `czmq: ${what}. It was made ${place.replaceAll('\n', '\n    ')}\n`
-}
-
-/** Writes synchronously, because asynchronous writes are lost at exit. A closed stderr is ignored. */
-function writeToStderr(text: string): void {
-  try {
-    writeSync(2, text)
-  } catch {
-    // stderr is closed
-  }
 }
 
 /** Returns the open handles and the leaked ones. */

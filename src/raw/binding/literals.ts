@@ -1,4 +1,4 @@
-import { writeSync } from 'node:fs'
+import { writeToStderr } from '../../common/stderr.ts'
 import type { Pointer } from '../types.ts'
 import { duplicateString, free } from './memory.ts'
 
@@ -61,8 +61,7 @@ function countBytes(bytes: number): void {
   const isFirstExcess = totalBytes <= WARNING_BYTES && totalBytes + bytes > WARNING_BYTES
   totalBytes += bytes
   if (!isFirstExcess) return
-  writeSync(
-    2,
+  writeToStderr(
     'czmq: strings whose addresses C has kept now use more than 16 MiB, and are never freed. For strings that change, use autofree, a duplicator or C.strdup.\n',
   )
 }

@@ -1,5 +1,5 @@
-import { writeSync } from 'node:fs'
 import { inspect, types } from 'node:util'
+import { writeToStderr } from '../../common/stderr.ts'
 import { isPointer } from '../binding/parameters.ts'
 import type { Pointer } from '../types.ts'
 
@@ -23,8 +23,7 @@ export function toStatus(result: unknown): number {
 function warnOfPromise(): void {
   if (hasWarnedOfPromise) return
   hasWarnedOfPromise = true
-  writeSync(
-    2,
+  writeToStderr(
     'czmq: a handler returned a promise, which counts as 0. C does not wait for it, and code after an await runs only when the event loop does. Use a function that is not async.\n',
   )
 }

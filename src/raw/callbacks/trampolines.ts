@@ -1,6 +1,6 @@
-import { writeSync } from 'node:fs'
 import { inspect } from 'node:util'
 import { isMainThread } from 'node:worker_threads'
+import { writeToStderr } from '../../common/stderr.ts'
 import type { Callable } from '../binding/declaration.ts'
 import { koffi } from '../library/koffi.ts'
 import type { Pointer } from '../types.ts'
@@ -116,7 +116,7 @@ export function adjustUserCount(change: 1 | -1): void {
 
 function recordFailure(error: unknown): void {
   if (currentCall) currentCall.failure ??= { error }
-  else writeSync(2, `czmq: a callback threw an error outside any call through C: ${inspect(error)}\n`)
+  else writeToStderr(`czmq: a callback threw an error outside any call through C: ${inspect(error)}\n`)
 }
 
 /** Whether a callback of the running call has thrown. */

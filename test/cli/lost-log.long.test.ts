@@ -136,7 +136,8 @@ describeOnLinux('a command whose stderr cannot be written', function () {
     writeFileSync(log, Buffer.alloc(1024))
     const echo = startAfter('ulimit -f 1; exec 2>>log', REMOTE, 'echo', '--verbose', '--address', at('echo'))
     await echo.readLine()
-    const call = () => startAfter(':', REMOTE, 'call', 'org.czmq.echo', 'slow', '1', '--at', at('echo'))
+    const call = () =>
+      startAfter(':', REMOTE, 'call', 'org.czmq.echo', 'slow', '1', '--at', at('echo'), '--timeout', '90s')
     assert.equal(await call().waitForExit(), 0)
     truncateSync(log)
     assert.equal(await call().waitForExit(), 0)

@@ -168,6 +168,12 @@ describeOnLinux('a nameserver between two peers, whose journal fails', () => {
     assert.deepEqual(summarise(await last.api.list()), ['/aged'])
   })
 
+  it('warns even if only a removal has failed', async () => {
+    const { middle } = await startChain()
+    await middle.register('/plain')
+    await during(fillDisk, () => assert.rejects(middle.api.unregister('/plain'), REFUSAL))
+  })
+
   it('does not take a refused set_metadata with the same tags for a renewal', async () => {
     const old = record('/plain', { lease: HOUR_MS, expires: Date.now() + HOUR_MS / 3 })
     const { middle } = await startChain({}, [old])

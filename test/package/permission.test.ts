@@ -59,4 +59,15 @@ describe("Node's permission model, with access only to the project,", () => {
     const expected = 'accepted\naccepted\nERR_ACCESS_DENIED\n'.repeat(2)
     assert.deepEqual({ status, stdout }, { status: 0, stdout: expected }, stderr)
   })
+
+  it("shows no private key that is given as a device's path", () => {
+    const entry = JSON.stringify(pathToFileURL(join(project, 'packages/device/dist/index.js')))
+    const program = `import { Inventory } from ${entry}
+      await Inventory.read('-----BEGIN PRIVATE KEY-----sesame').catch(console.log)`
+    const args = [FLAG, `--allow-fs-read=${project}`, '--input-type=module', '--eval', program]
+    const options = { cwd: tmpdir(), encoding: 'utf8', timeout: 50_000 } as const
+    const { stdout, stderr } = spawnSync(process.execPath, args, options)
+    assert.match(stdout, /must be the path of a file/, stderr)
+    assert.doesNotMatch(stdout, /sesame/)
+  })
 })

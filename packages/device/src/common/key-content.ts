@@ -38,7 +38,12 @@ export function isKeyContent(path: unknown): boolean {
   const isKey = /^[/~$]/.test(text)
     ? HEADER.test(text) || ENCODED.test(text)
     : containsKey(text) || text.includes('\0')
-  return isKey && !existsSync(text)
+  try {
+    return isKey && !existsSync(text)
+  } catch {
+    // Node's permission model has denied the path, with an error that contains it
+    return true
+  }
 }
 
 /** Cuts a message at its first key. The key's end is unknown, because the message may have changed it. */

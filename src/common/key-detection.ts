@@ -10,6 +10,8 @@ const NON_PATH_DIGIT_PATTERN = /[:+=^!*?&<>()[\]{}@%$#]/g
 const ENCODED_FILE_PATTERN = /-----BEGIN |^[A-Za-z\d+]{20}[A-Za-z\d+/ ]{80,}={0,2}$/
 /** Matches an ordinary path with at least two slashes. About three in a million random keys match it. */
 const ORDINARY_PATH_PATTERN = /^[\w.-]*(?:\/[\w.-]+){2,}$/
+/** Matches a path that has only its length in common with a key. About one in 50,000 random keys matches it. */
+const SHORT_PATH_PATTERN = /^(?=.*[./])(?:[a-z]:)?[\w./ -]{1,44}$/i
 
 /**
  * Whether a string that was passed as a path may be or contain a key, and so must not appear in an error. It
@@ -26,4 +28,9 @@ export function mayHoldKey(value: string): boolean {
   return (value.match(LONG_DIGIT_RUN_PATTERN) ?? []).some(
     (run) => (run.match(NON_PATH_DIGIT_PATTERN) ?? []).length >= 3,
   )
+}
+
+/** Like {@link mayHoldKey}, for places where a mistyped path is far more likely than a bare secret key. */
+export function looksLikeKey(value: string): boolean {
+  return !SHORT_PATH_PATTERN.test(value) && mayHoldKey(value)
 }

@@ -8,7 +8,7 @@ import { text } from '../common/arguments.ts'
 import { invalidType, invalidValue } from '../common/errors.ts'
 import { fileFailure, isVisiblePath } from '../common/files.ts'
 import { parseRange } from '../common/ip.ts'
-import { mayHoldKey } from '../common/key-detection.ts'
+import { looksLikeKey, mayHoldKey } from '../common/key-detection.ts'
 import type { KeySource, PasswordFileSource, PasswordSource } from '../raw/threads/zap-commands.ts'
 import { hiddenPathError, requirePasswordFile, SECRETS_DESCRIPTION } from './password-file.ts'
 
@@ -65,7 +65,7 @@ export function passwordSource(value: unknown, { refuseExposed = false }: Passwo
  */
 function passwordFile(path: string, refuseExposed: boolean): PasswordFileSource {
   const file = absolutePath('passwords', path)
-  const mayBeSecret = (PASSWORD_LINE_PATTERN.test(path) || mayHoldKey(path)) && !isVisiblePath(file)
+  const mayBeSecret = (PASSWORD_LINE_PATTERN.test(path) || looksLikeKey(path)) && !isVisiblePath(file)
   const source = { file, refuseExposed, ...(mayBeSecret && { mayBeSecret }) }
   if (refuseExposed) refuseExposedFile(file, statReadable(source).mode, SECRETS_DESCRIPTION)
   return source

@@ -38,6 +38,7 @@ describe('a secret in place of its path', () => {
     ]
     await assertHidden([...passwords, ...keys], (text) => authenticator.plain(text), /^ENOENT: .*not shown/)
     assert.throws(() => authenticator.plain('/missing/env=test/passwords'), /env=test/)
+    assert.throws(() => authenticator.plain('config/production-broker-passwords.txt'), /broker-passwords/)
     const warnings = await collectWarnings(async () => {
       const warned = once(process, 'warning')
       authenticator.plain('ada=sesame', { allowExposed: true })

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import type { Identity } from 'czmq'
-import { decodeText, mayHoldKey, parseDuration, parseJson } from 'czmq/text'
+import { decodeText, looksLikeKey, parseDuration, parseJson } from 'czmq/text'
 import { findNearestName } from '../common/suggestions.ts'
 import { UsageError } from './problems.ts'
 import { isKubernetesVariable } from './service-variables.ts'
@@ -204,7 +204,7 @@ export function resolveSettings(
 
 /** Whether a supposed path names no file, and may be a file's secret content: a key, or settings in JSON. */
 export function mayBeSecret(path: string): boolean {
-  return (mayHoldKey(path) || /^\s*\{/.test(path)) && !existsSync(path) && !existsSync(`${path}_secret`)
+  return (looksLikeKey(path) || /^\s*\{/.test(path)) && !existsSync(path) && !existsSync(`${path}_secret`)
 }
 
 function readFileSettings(path: string): Settings {

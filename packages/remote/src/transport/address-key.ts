@@ -4,7 +4,7 @@
 
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { zcert } from 'czmq'
-import { mayHoldKey } from 'czmq/text'
+import { looksLikeKey } from 'czmq/text'
 import { ConfigurationError } from '../common/errors.ts'
 
 const KEY_PATTERN = /^[\da-zA-Z.\-:+=^!/*?&<>()[\]{}@%$#]{40}$/
@@ -40,7 +40,7 @@ function isFile(text: string): boolean {
     return existsSync(text) && statSync(text).isFile()
   } catch (error) {
     // Node's permission model also denies a key, which it takes for a path
-    if (KEY_PATTERN.test(text) || mayHoldKey(text)) return false
+    if (KEY_PATTERN.test(text) || looksLikeKey(text)) return false
     throw error
   }
 }
@@ -49,7 +49,7 @@ function isFile(text: string): boolean {
 function describeKeyProblem(text: string): string {
   if (text === '')
     return 'is missing. Write the public key after the #, or the path of the public certificate'
-  if (PATH_PATTERN.test(text) && !mayHoldKey(text))
+  if (PATH_PATTERN.test(text) && !looksLikeKey(text))
     return `is not 40 characters of Z85, and there is no certificate file '${text}'`
   const problem = text.length === 40 ? 'it has invalid characters' : `it has ${text.length}`
   return `is not 40 characters of Z85: ${problem}. Shells and configuration files can change $, % and # in a key. Put the address in single quotes, or write the path of the public certificate after the #`

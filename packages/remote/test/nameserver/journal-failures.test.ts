@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
 import { mock } from 'node:test'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
@@ -166,6 +166,30 @@ describeOnLinux('a nameserver between two peers, whose journal fails', () => {
       await until(() => last.isRenewed('/aged'))
     })
     assert.deepEqual(summarise(await last.api.list()), ['/aged'])
+  })
+
+  it('does not rewrite the journal at each write while there is no room for a second file', async () => {
+    const names = ['/a', '/b', '/c', '/d']
+    const { first, middle } = await startChain({ sync: 'never' })
+    for (const name of [...names, '/removed']) await first.register(name)
+    await middle.waitFor([...names, '/removed'])
+    await during(fillDisk, async () => {
+      await first.api.unregister('/removed')
+      await middle.waitFor(names)
+    })
+
+    // A failed attempt removes its file
+    const secondFile = `${path()}.new`
+    symlinkSync('/dev/full', secondFile)
+    await middle.register('/a')
+    assert.equal(existsSync(secondFile), false)
+    symlinkSync('/dev/full', secondFile)
+    for (const name of names) await middle.register(name)
+    assert.equal(existsSync(secondFile), true)
+
+    rmSync(secondFile)
+    await middle.register('/a')
+    assert.deepEqual(await readJournal(), [names, ['/removed']])
   })
 
   it('warns even if only a removal has failed', async () => {

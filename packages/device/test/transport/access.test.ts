@@ -1,4 +1,4 @@
-import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { device, type Place, type Target } from '../../src/index.ts'
@@ -63,6 +63,39 @@ describeNeeding(SSH_LOGIN, "a device's password", () => {
       deepEqual([target.attempts, other.attempts], [['byron'], ['lovelace']])
     })
   }
+
+  /** Logs in through a jump host. Runs `script` before each ssh process, and returns all its output. */
+  async function observeSsh(script: string): Promise<string> {
+    const seen = `${folder()}/seen`
+    const wrapper = `#!/bin/sh\nPATH=\${PATH#*:}\n(${script}) >>${seen} 2>/dev/null\nexec ssh "$@"\n`
+    writeFileSync(`${folder()}/ssh`, wrapper, { mode: 0o700 })
+    const { PATH } = process.env
+    const umask = process.umask(0o022)
+    process.env.PATH = `${folder()}:${PATH}`
+    try {
+      for (const transport of ['openssh', 'ssh2'] as const)
+        await rejects(logIn(place({ url: urlOf(other, 'lovelace') }), place({ transport })), SENT)
+    } finally {
+      process.env.PATH = PATH
+      process.umask(umask)
+    }
+    return readFileSync(seen, 'utf8')
+  }
+
+  it('is in neither the arguments nor the environment of ssh', async () => {
+    process.env.DEVICE_TEST_URL = urlOf(target)
+    const seen = await observeSsh('echo "$@"; env').finally(() => delete process.env.DEVICE_TEST_URL)
+    equal(seen.includes('SSH_ASKPASS='), true)
+    deepEqual(seen.match(/.*(byron|lovelace).*/g), null)
+  })
+
+  it("passes through a temporary folder that is private, as are ssh's files in it", async () => {
+    const seen = await observeSsh(
+      'for each; do [ "$last" = -F ] && [ -f "$each" ] && cd "$(dirname "$each")" && ls -ld . *; last=$each; done',
+    )
+    for (const name of [/ \.$/m, / config$/m, /\.config$/m, /\.errors$/m, / questions$/m]) match(seen, name)
+    deepEqual(seen.match(/^.{4}(?!-{6}).*/gm), null)
+  })
 
   it('is not sent by ssh2 to an unknown host if there is no ssh program', async () => {
     const { sshConfig: _, ...host } = place({ transport: 'ssh2', hostKey: 'known' })

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { Certificate, curveClient, Dealer } from 'czmq'
+import { Certificate, curveClient, Dealer, Router } from 'czmq'
 import { getBinding } from '../../src/client/proxy.ts'
 import {
   AccessDenied,
@@ -26,6 +26,10 @@ class Desk {
     return expose({ count: () => this.count() })
   }
 
+  @method async *read(): AsyncGenerator<string> {
+    yield 'private'
+  }
+
   @method use(desk: object): Promise<unknown> {
     return invoke(desk, 'count')
   }
@@ -50,7 +54,7 @@ describe('a client of a daemon', () => {
       await socket.send([...hops, '', command, JSON.stringify(header)])
       for (;;) {
         const [, reply, json] = (await socket.receive()).slice(hops.length).map(String)
-        if (reply === 'OK' || reply === 'FAIL') return JSON.parse(json ?? '')
+        if (['OK', 'FAIL', 'ITEM', 'END'].includes(reply ?? '')) return JSON.parse(json ?? '')
       }
     }
   }
@@ -86,6 +90,32 @@ describe('a client of a daemon', () => {
     const count = { id: 2, object: result.v.object, method: 'count' }
     assert.notEqual((await other('CALL', count)).code, 0)
     assert.equal((await owner('CALL', count)).result, 1)
+  })
+
+  it('cannot read a stream that another session has received', async () => {
+    const daemon = await serve()
+    const [owner, other] = [connect(daemon), connect(daemon)]
+    for (const ask of [owner, other]) await ask('HELLO', hello)
+    const { result } = await owner('CALL', request('read', { id: 1 }))
+    const next = { id: result.v.stream, from: 0, credit: 1 }
+    assert.equal((await other('NEXT', next)).error, 'The stream has ended')
+    assert.deepEqual((await owner('NEXT', next)).values, ['private'])
+  })
+
+  it('provides no interfaces to the daemon', async () => {
+    const daemon = also(new Router({ linger: 0 }))
+    const desk = context().connect<Desk>(await daemon.bind('tcp://127.0.0.1:*'), 'com.foo.desk')
+    // The call only opens the connection, and gets no reply
+    desk.count().catch(() => {})
+    for (;;) {
+      const [peer = '', , command, json] = await daemon.receive()
+      const header = JSON.parse(String(json))
+      const send = (name: string, body: object) => daemon.send([peer, '', name, JSON.stringify(body)])
+      if (String(command) === 'HELLO')
+        await send('OK', { code: 0, session_id: header.session_id, boot: 'one' })
+      else if (String(command) === 'CALL') await send('CALL', request('count', { id: 77 }))
+      else if (header.id === 77) return assert.equal(header.error, 'A client provides no interfaces')
+    }
   })
 
   it('cannot pass a proxy for a local address if it may be on another machine', async () => {

@@ -68,9 +68,9 @@ export function createProgram(): Command {
   return all
 }
 
-/** Hides a private key, and the value of an unknown option, which may be a password. */
+/** Hides a private key, and values that may be a password: those of unknown options and `--vault-password-file`. */
 function hideValues(message: string): string {
-  return cutAtKey(message.replace(/(option '[^=']*=).*'/s, "$1…'"))
+  return cutAtKey(message.replace(/(option '[^=']*=|--vault-password-file <file>' argument ').*'/s, "$1…'"))
 }
 
 function readVersion(): string {

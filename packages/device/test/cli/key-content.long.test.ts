@@ -90,3 +90,17 @@ describe('a private key in the place of a path', () => {
       }
     })
 })
+
+describe('a password in the place of its path', () => {
+  it('is not shown for --vault-password-file', async () => {
+    const { err } = await czmqDevice([
+      'run',
+      'true',
+      '-H',
+      'local://',
+      '--vault-password-file',
+      "open'sesame",
+    ])
+    match(err, /argument '…' is invalid\. There is no such file/)
+  })
+})

@@ -14,12 +14,14 @@ const PROGRAM = `
   const { address: nameserver } = await Nameserver.start(open)
   const context = new Context({ nameserver })
   const [inside, outside] = [await Daemon.start({ address: 'tcp://127.0.0.1:*' }), await Daemon.start(open)]
-  outside.provide('user', { use: (proxy) => invoke(proxy, 'read') })
+  outside.provide('user', { use: (proxy) => invoke(proxy, 'read'), find: (name) => context.locate(name) })
   for (const [name, daemon] of Object.entries({ outside, inside })) {
     daemon.provide(name, { read: () => name })
     await context.nameserver().register(daemon.address, [name], '/' + name)
     const proxy = await context.locate(name)
-    console.log(await context.connect(outside.address, 'user').use(proxy).catch(({ message }) => message))
+    const user = new Context().connect(outside.address, 'user')
+    console.log(await user.use(proxy).catch(({ message }) => message))
+    console.log(await invoke(await user.find(name), 'read').catch(({ message }) => message))
   }
   process.exit()`
 
@@ -32,6 +34,9 @@ describe('a proxy from another machine', () => {
       cwd: import.meta.dirname,
       timeout: 60_000,
     })
-    assert.match(stdout, /^outside\nRefused to connect to tcp:\/\/127\.0\.0\.1:.*cannot reach it itself/)
+    assert.match(
+      stdout,
+      /^outside\noutside\n(Refused to connect to tcp:\/\/127\.0\.0\.1:.*cannot reach it itself.*\n){2}$/,
+    )
   })
 })

@@ -1,6 +1,15 @@
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
-import { copyFileSync, cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  copyFileSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { buildSync } from 'esbuild'
 import { checkExports, checkPatterns } from '../../scripts/compile/bundle/exports.mjs'
@@ -313,7 +322,7 @@ describe('a bundled program', function () {
       }
       compare()
       const native = `@czmq/native-${process.platform}-${process.arch}/czmq.node`
-      cpSync(source.library.path, join(store, native), { dereference: true })
+      cpSync(realpathSync(source.library.path), join(store, native))
       assert.ok(compare().includes(`${native} `))
       assert.equal(runProgram(bundleProgram(program, 'esm')), 'hello function function\n')
     })

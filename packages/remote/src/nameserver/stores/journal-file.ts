@@ -3,6 +3,7 @@ import { type FileHandle, open, rename, rm } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { MAX_TIMER_MS } from '../../common/timer.ts'
+import { warnOnce } from '../../common/warn-once.ts'
 import { StoreError } from './store-error.ts'
 
 const HEADER = 'czmq-names 1\n'
@@ -63,10 +64,7 @@ export class JournalFile {
     this.#handle = handle
     this.#sync = sync
     if (typeof sync === 'number')
-      this.#timer = setInterval(
-        () => void this.#handle.datasync().catch(() => undefined),
-        Math.min(sync, MAX_TIMER_MS),
-      ).unref()
+      this.#timer = setInterval(() => void this.#flush(), Math.min(sync, MAX_TIMER_MS)).unref()
   }
 
   /** Opens or creates a journal, and calls `read` with the value of each line. */
@@ -78,7 +76,7 @@ export class JournalFile {
       await file.#load(read)
       return file
     } catch (error) {
-      await handle?.close()
+      await discard(handle)
       throw StoreError.of(`The journal ${path} cannot be opened`, error)
     }
   }
@@ -179,7 +177,7 @@ export class JournalFile {
       await handle.datasync()
       await this.#renameOverJournal(path)
     } catch (error) {
-      await handle?.close()
+      await discard(handle)
       await rm(path, { force: true })
       throw StoreError.of(`The journal ${this.path} cannot be compacted`, error)
     }
@@ -187,7 +185,7 @@ export class JournalFile {
     this.#handle = handle
     this.#size = content.length
     this.lines = lines.length
-    await oldHandle.close()
+    await discard(oldHandle)
     await syncFolder(this.path)
   }
 
@@ -209,9 +207,27 @@ export class JournalFile {
   async close(): Promise<void> {
     clearInterval(this.#timer)
     await this.#writing
-    if (this.#sync !== 'never') await this.#handle.datasync().catch(() => undefined)
+    if (this.#sync !== 'never') await this.#flush()
     await this.#handle.close()
   }
+
+  /** Flushes lines that are already acknowledged. NFS reports a failed write only once, here or at the close. */
+  async #flush(): Promise<void> {
+    await this.#handle.datasync().catch(({ code, message }: NodeJS.ErrnoException) => {
+      // The timer can fire while the handle is closed
+      if (code === 'EBADF' || this.#fatalError) return
+      warnOnce(`The journal ${this.path} may have lost its latest changes: ${message}`, {
+        type: 'DaemonWarning',
+        code: 'CZMQ_REMOTE_UNWRITABLE_JOURNAL',
+        source: this,
+      })
+    })
+  }
+}
+
+/** Closes a file whose content no longer matters. NFS reports failed writes here, which must not stop a cleanup. */
+async function discard(handle: FileHandle | undefined): Promise<void> {
+  await handle?.close().catch(() => undefined)
 }
 
 async function writeAll(handle: FileHandle, bytes: Buffer, position: number): Promise<void> {

@@ -1,8 +1,10 @@
 import { deepEqual, doesNotMatch, equal, match, rejects, throws } from 'node:assert/strict'
-import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { chmodSync, closeSync, openSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { whileClosesFail } from '../../../../test/helpers/failing-close.ts'
 import { isLinux } from '../../../../test/helpers/linux.ts'
+import { collectWarnings } from '../../../../test/helpers/warnings.ts'
 import { type Device, device, type Place, secret } from '../../src/index.ts'
 import { type BoxOptions, type CommandContext, startBox } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
@@ -203,6 +205,21 @@ describe('a transcript of a device', () => {
     await rejects(host('version'), { name: 'TranscriptFailed', message: /ENOSPC/ })
     await rejects(host('version'), { name: 'TranscriptFailed', message: /ENOSPC/ })
     equal(typed.filter((line) => line === 'version').length, 2)
+  })
+
+  it('that fails to close causes a warning, and the next session touches no other file', async () => {
+    const [file, report] = [join(path, 'full.txt'), join(path, 'report.txt')]
+    const host = createDevice(`telnet://127.0.0.1:${(await box()).port}`)
+    host.record(file)
+    const [warning] = await collectWarnings(() => whileClosesFail(file, () => host.open().then(host.close)))
+    const descriptors = Array.from({ length: 8 }, () => openSync(report, 'a'))
+    await host('version')
+    await host.close()
+    equal(readFileSync(report, 'utf8'), '')
+    for (const each of descriptors) closeSync(each)
+    match(readFileSync(file, 'utf8'), /> version\n/)
+    equal(warning?.code, 'CZMQ_DEVICE_NOT_RECORDED')
+    match(warning.message, /full\.txt may be incomplete: ENOSPC/)
   })
 
   it('can be recorded by only one device at a time', async () => {

@@ -30,6 +30,9 @@ export const PASSWORD_QUESTION: RegExp = new RegExp(
   'i',
 )
 
+/** Matches a question with which a device begins to change a password. */
+export const CHANGE_QUESTION: RegExp = /\b(new|old|current)\b.* password ?: ?$/i
+
 /** Like `PASSWORD_QUESTION`, but for entering a mode, where some devices say "secret". */
 export const SECRET_QUESTION: RegExp = new RegExp(
   `^(?!${OTHER_PASSWORD_LINE}).*(pass(word|code|phrase)|secret)${QUESTION_END}`,

@@ -68,9 +68,11 @@ export function createProgram(): Command {
   return all
 }
 
-/** Hides a private key, and values that may be a password: those of unknown options and `--vault-password-file`. */
+/** Hides a private key, and values that may be a password: those of unknown options, and of options that name a secret's source. */
 function hideValues(message: string): string {
-  return cutAtKey(message.replace(/(option '[^=']*=|--vault-password-file <file>' argument ').*'/s, "$1…'"))
+  return cutAtKey(
+    message.replace(/(option '[^=']*=|(?:-password-file <file>|-env <name>)' argument ').*'/s, "$1…'"),
+  )
 }
 
 function readVersion(): string {

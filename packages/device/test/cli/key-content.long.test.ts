@@ -1,6 +1,8 @@
-import { deepEqual, match, notEqual, throws } from 'node:assert/strict'
+import { deepEqual, doesNotMatch, match, notEqual, throws } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
-import { device, Inventory, secret } from '../../src/index.ts'
+import { inspect } from 'node:util'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
+import { device, Inventory, type Secret, secret } from '../../src/index.ts'
 import { czmqDevice } from '../bed/command.ts'
 import { testFolder } from '../bed/folder.ts'
 import { assertHidden, KEYS } from '../bed/keys.ts'
@@ -92,6 +94,14 @@ describe('a private key in the place of a path', () => {
 })
 
 describe('a password in the place of its path', () => {
+  const folder = freshFolder()
+  const putVault = () => {
+    writeFileSync(`${folder()}/vault.yaml`, '$ANSIBLE_VAULT;1.1;AES256\n00\n')
+    return `${folder()}/vault.yaml`
+  }
+  const readVault = (vaultPassword: Secret) =>
+    Inventory.read(putVault(), { vaultPassword }).then(String, inspect)
+
   it('is not shown for --vault-password-file', async () => {
     const { err } = await czmqDevice([
       'run',
@@ -102,5 +112,40 @@ describe('a password in the place of its path', () => {
       "open'sesame",
     ])
     match(err, /argument '…' is invalid\. There is no such file/)
+  })
+
+  for (const option of ['--password-env', '--enable-env'])
+    it(`is not shown for ${option}`, async () => {
+      const { err } = await czmqDevice(['run', 'true', '-H', 'local://', option, "open'sesame"])
+      match(err, /argument '…' is invalid\. This environment variable is not set/)
+    })
+
+  it('is not shown for ANSIBLE_VAULT_PASSWORD_FILE', async () => {
+    const { out, err } = await czmqDevice(['check', putVault()], {
+      env: { ANSIBLE_VAULT_PASSWORD_FILE: "open'sesame" },
+    })
+    match(out + err, /ANSIBLE_VAULT_PASSWORD_FILE could not be read: ENOENT/)
+    doesNotMatch(out + err, /sesame/)
+  })
+
+  it('is not shown for the file or variable of a secret', async () => {
+    for (const text of [
+      'sesame',
+      '/sesame',
+      'open/sesame',
+      "open'\nsesame",
+      'SESAME42',
+      'sesame!'.repeat(50),
+    ])
+      for (const source of [secret.file, secret.env]) {
+        const error = await readVault(source(text))
+        match(error, /could not be read: .* is not shown/)
+        doesNotMatch(error, /sesame/i)
+      }
+  })
+
+  it('is told apart from a missing file in a folder, and from a usual variable', async () => {
+    match(await readVault(secret.file(`${folder()}/missing`)), /ENOENT.*missing'/)
+    match(await readVault(secret.env('VAULT_2')), /variable VAULT_2 is not set/)
   })
 })

@@ -1,13 +1,7 @@
 import assert from 'node:assert/strict'
 import { Authenticator, Context, Pull, Push } from '../../src/index.ts'
 import { describePatched } from '../helpers/patched.ts'
-import { keysOf } from '../security/authentication.ts'
-
-const MECHANISMS = {
-  NULL: () => ({ server: {}, client: {} }),
-  PLAIN: () => ({ server: { plainServer: true }, client: { plainUsername: 'ada', plainPassword: 'secret' } }),
-  CURVE: () => keysOf().options,
-}
+import { MECHANISMS } from '../security/authentication.ts'
 
 describePatched('a client that gets ZAP status 300, with a native package,', () => {
   for (const [mechanism, optionsOf] of Object.entries(MECHANISMS))

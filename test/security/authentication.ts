@@ -16,3 +16,10 @@ export function keysOf(): { publicKey: string; options: { server: object; client
     },
   }
 }
+
+/** Creates the options for a server and a client, by mechanism. */
+export const MECHANISMS = {
+  NULL: () => ({ server: {}, client: {} }),
+  PLAIN: () => ({ server: { plainServer: true }, client: { plainUsername: 'ada', plainPassword: 'secret' } }),
+  CURVE: () => keysOf().options,
+}

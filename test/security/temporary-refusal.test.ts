@@ -174,8 +174,8 @@ describe('a server whose authentication is temporarily unavailable', () => {
   for (const options of [{}, { zapDomain: 'replaced' }])
     it(`accepts the client once a new authenticator has its key, with ${JSON.stringify(options)}`, async () => {
       const { server, address, authenticator } = await scene.serve({ allow: [ada] }, options)
-      // `bind` monitors the socket for one iteration. A monitor can make libzmq stall a handshake that finds no
-      // authenticator, because sending its event sets errno to EAGAIN
+      // `bind` monitors the socket for one iteration. A monitor can make a system's libzmq stall a handshake that
+      // finds no authenticator, because sending its event sets errno to EAGAIN
       for (const _ of [1, 2]) await new Promise(setImmediate)
       authenticator.close()
       scene.connect(address, ada)

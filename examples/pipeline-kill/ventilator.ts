@@ -31,6 +31,8 @@ const allConnected = new Promise<void>((resolve) => {
 })
 console.log(`ventilator: tasks at ${await tasks.bind(tasksAt)}`)
 await Promise.all([allConnected, canReceiveKill])
+// Otherwise, the sockets would go on recording their events
+for (const socket of [tasks, control]) socket.events.close()
 
 await sink.send(['expect', count])
 for (let task = 1; task <= Number(count); task++) await tasks.send(task)

@@ -22,7 +22,11 @@ const results = new Push()
 results.connect(resultsAt)
 const tasks = new Pull()
 // Take no tasks until the kill signal can arrive, or the sink might finish without this worker
-control.events.once('handshake', () => tasks.connect(tasksAt))
+control.events.once('handshake', () => {
+  tasks.connect(tasksAt)
+  // Otherwise, the socket would keep its later events
+  control.events.close()
+})
 
 await Promise.all([watchForKill(), processTasks()])
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { decodeKey, encodeKey, isKey, NO_KEY } from '../../src/certificates/curve-keys.ts'
+import { decodeKey, encodeKey, isKey, mayBePublic, NO_KEY } from '../../src/certificates/curve-keys.ts'
 import { zmq } from '../../src/index.ts'
 import { fc } from '../helpers/fast-check.ts'
 
@@ -15,6 +15,21 @@ describe('CURVE keys', () => {
         assert.deepEqual(decodeKey(text), Buffer.from(key))
       }),
     )
+  })
+
+  it("may be public exactly if Euler's criterion finds them on the curve", () => {
+    const prime = 2n ** 255n - 19n
+    const power = (base: bigint, exponent: bigint): bigint =>
+      exponent === 0n
+        ? 1n
+        : (power((base * base) % prime, exponent / 2n) * (exponent % 2n ? base : 1n)) % prime
+    const check = (x: bigint): void => {
+      const key = encodeKey(Buffer.from(x.toString(16).padStart(64, '0'), 'hex').reverse())
+      const isOnCurve = power(x ** 3n + 486_662n * x ** 2n + x, (prime - 1n) / 2n) !== prime - 1n
+      assert.equal(mayBePublic(key), x < prime && isOnCurve, key)
+    }
+    for (const x of [0n, 1n, 2n, 9n, prime - 1n, prime, 2n ** 256n - 1n]) check(x)
+    fc.assert(fc.property(fc.bigInt(0n, prime), check))
   })
 
   it('are encoded from a subarray of a larger buffer', () => {

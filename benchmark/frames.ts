@@ -4,7 +4,12 @@ import { DEFAULT_LIBRARY_ENV } from './method/library.ts'
 import { createRunner, start } from './method/programs.ts'
 import { tabulate } from './method/tables.ts'
 
-const CLASSES = { '`zstr`': 'zstr', '`zframe`': 'zframe', '`zmsg` of three frames': 'zmsg' }
+const CLASSES = {
+  '`zstr`': 'zstr',
+  '`zframe`': 'zframe',
+  '`zmsg` of three frames': 'zmsg',
+  'the same, read with `first` and `next`': 'walk',
+}
 
 /** Creates, sends, receives and destroys messages over inproc in one thread, with the namespaces and with C. */
 export function measureFrames(): Promise<string> {

@@ -16,7 +16,7 @@ import { measurePackageStart } from './package-start.ts'
 import { ROOT } from './pages/results.ts'
 import { measureManySockets, measureRoundTripCosts, measureRoundTrips } from './requests.ts'
 import { measureScheduling } from './scheduling.ts'
-import { measureHandshakes } from './security.ts'
+import { measureHandshakes, measureKeyList } from './security.ts'
 import {
   measureBothEnds,
   measureFanOut,
@@ -47,6 +47,7 @@ await runCommand({
     'many-sockets': measureManySockets,
     flood: measureFlood,
     handshakes: measureHandshakes,
+    'key-list': measureKeyList,
     agents: measureAgents,
     strings: measureStrings,
     frames: measureFrames,

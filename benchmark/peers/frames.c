@@ -1,6 +1,6 @@
 //  Creates, sends, receives and destroys messages with frames of 32 bytes, over inproc in one thread.
 //
-//      frames zstr|zframe|zmsg         reads counts from stdin
+//      frames zstr|zframe|zmsg|walk    reads counts from stdin
 
 #include <czmq.h>
 #include "turns.h"
@@ -26,8 +26,8 @@ s_transfer_frame (void *sender, void *receiver)
     zframe_destroy (&frame);
 }
 
-static void
-s_transfer_message (void *sender, void *receiver)
+static zmsg_t *
+s_pass_message (void *sender, void *receiver)
 {
     zmsg_t *message = zmsg_new ();
     for (int part = 0; part < 3; part++)
@@ -35,6 +35,24 @@ s_transfer_message (void *sender, void *receiver)
     assert (zmsg_send (&message, sender) == 0);
     message = zmsg_recv (receiver);
     assert (message);
+    return message;
+}
+
+static void
+s_transfer_message (void *sender, void *receiver)
+{
+    zmsg_t *message = s_pass_message (sender, receiver);
+    zmsg_destroy (&message);
+}
+
+static void
+s_walk_message (void *sender, void *receiver)
+{
+    zmsg_t *message = s_pass_message (sender, receiver);
+    size_t size = 0;
+    for (zframe_t *frame = zmsg_first (message); frame; frame = zmsg_next (message))
+        size += zframe_size (frame);
+    assert (size == 3 * (sizeof s_data - 1));
     zmsg_destroy (&message);
 }
 
@@ -42,11 +60,12 @@ int
 main (int argc, char *argv [])
 {
     if (argc < 2) {
-        fprintf (stderr, "usage: frames zstr|zframe|zmsg\n");
+        fprintf (stderr, "usage: frames zstr|zframe|zmsg|walk\n");
         return 2;
     }
     void (*transfer) (void *, void *) =
-        streq (argv [1], "zstr")? s_transfer_string: streq (argv [1], "zframe")? s_transfer_frame: s_transfer_message;
+        streq (argv [1], "zstr")? s_transfer_string: streq (argv [1], "zframe")? s_transfer_frame:
+        streq (argv [1], "zmsg")? s_transfer_message: s_walk_message;
     void *context = zmq_ctx_new ();
     void *receiver = zmq_socket (context, ZMQ_PULL);
     void *sender = zmq_socket (context, ZMQ_PUSH);

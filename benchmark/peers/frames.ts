@@ -1,5 +1,6 @@
-/** The same as `frames.c`, with the namespaces: `frames.ts zstr|zframe|zmsg`. */
-import { serveTurns } from '../method/turns.ts'
+/** The same as `frames.c`, with the namespaces: `frames.ts zstr|zframe|zmsg|walk`. */
+import type { Zmsg } from 'czmq'
+import { check, serveTurns } from '../method/turns.ts'
 
 const [kind = ''] = process.argv.slice(2)
 const { zctx, zframe, zmq, zmsg, zsocket, zstr }: typeof import('czmq') = await import(
@@ -19,6 +20,13 @@ function received<Value>(value: Value | null): Value {
   return value
 }
 
+function transferMessage(): Zmsg {
+  const message = zmsg.new()
+  for (let part = 0; part < 3; part++) zmsg.addmem(message, data)
+  zmsg.send(message, sender)
+  return received(zmsg.recv(receiver))
+}
+
 const transfers: Record<string, () => void> = {
   zstr: () => {
     zstr.send(sender, text)
@@ -28,11 +36,13 @@ const transfers: Record<string, () => void> = {
     zframe.send(zframe.new(data), sender)
     zframe.destroy(received(zframe.recv(receiver)))
   },
-  zmsg: () => {
-    const message = zmsg.new()
-    for (let part = 0; part < 3; part++) zmsg.addmem(message, data)
-    zmsg.send(message, sender)
-    zmsg.destroy(received(zmsg.recv(receiver)))
+  zmsg: () => zmsg.destroy(transferMessage()),
+  walk: () => {
+    const message = transferMessage()
+    let size = 0
+    for (let frame = zmsg.first(message); frame; frame = zmsg.next(message)) size += zframe.size(frame)
+    check(size, 3 * data.length)
+    zmsg.destroy(message)
   },
 }
 

@@ -23,6 +23,11 @@ export function isSameVersion(one: NameVersion, other: NameVersion): boolean {
   return compareVersions(one, other) === 0
 }
 
+/** Whether `one` has a later version than `other`, or there is no `other`. */
+export function isNewer(one: { version: NameVersion }, other: { version: NameVersion } | undefined): boolean {
+  return other === undefined || compareVersions(one.version, other.version) > 0
+}
+
 type Owner = Pick<NameRecord, 'boot' | 'address'>
 
 /**

@@ -1,6 +1,7 @@
 import type { Identity, Context as SocketContext } from 'czmq'
 import { Context } from '../client/context.ts'
 import { call } from '../client/proxy.ts'
+import type { Remote } from '../client/remote-types.ts'
 import { AccessDenied, ConfigurationError } from '../common/errors.ts'
 import { current } from '../interface/call-context.ts'
 import { method } from '../interface/expose.ts'
@@ -24,6 +25,8 @@ const INITIAL_SYNC_TIMEOUT_MS = 2000
 const CONNECT_TIMEOUT_MS = 1000
 /** How long the session with a peer survives without a connection. After that, all records are read again. */
 const LINGER_MS = 2000
+/** The pause between two reads of a peer's renewals, while its updates wait for the store. */
+const RENEWALS_INTERVAL_MS = 1000
 
 /**
  * Streams all records to a peer nameserver, and then every update. The update log holds only service names,
@@ -167,12 +170,37 @@ class Peer {
     for await (const entries of await peer.read()) {
       if (this.#isClosed) return
       this.#syncTimer?.refresh()
-      // Merge the entries concurrently, so that a journal store can flush them with one write
-      await Promise.allSettled(entries.map((each) => this.#registry.merge(each)))
+      await this.#merge(entries, peer)
       if (entries.length > 0) continue
       onSynced()
       this.isConnected = true
       this.#endInitialSync()
+    }
+  }
+
+  /**
+   * Merges a batch. If that takes long, as on a disk that does not respond, the later batches wait at the peer.
+   * The renewals in them are then read separately, so that those names do not expire here.
+   */
+  async #merge(entries: ReplicationEntry[], peer: Remote<ReplicationApi>): Promise<void> {
+    let isMerging = true
+    const keepNames = async (): Promise<void> => {
+      // If the peer cannot be read, the next round tries again
+      await this.#readRenewals(peer).catch(() => undefined)
+      if (isMerging && !this.#isClosed) timer.refresh()
+    }
+    const timer = setTimeout(() => void keepNames(), RENEWALS_INTERVAL_MS).unref()
+    // Merge the entries concurrently, so that a journal store can flush them with one write
+    await Promise.allSettled(entries.map((each) => this.#registry.merge(each)))
+    isMerging = false
+    clearTimeout(timer)
+  }
+
+  /** Reads the peer's current records, and uses only their lifetimes. */
+  async #readRenewals(peer: Remote<ReplicationApi>): Promise<void> {
+    for await (const entries of await peer.read()) {
+      if (entries.length === 0) return
+      for (const each of entries) this.#registry.keepLikePeer(each)
     }
   }
 

@@ -1,7 +1,7 @@
 // Makes the calls of a chain such as `stock.order().owner.name`. Each method call or attribute read is a
 // step. Later steps inherit the call options of the first step.
 
-import { noteLocalRead } from '../session/attribute-warning.ts'
+import { noteLocalUse } from '../session/attribute-warning.ts'
 import type { MemberAccess } from '../session/member.ts'
 import { isSendable, isStub } from '../session/references/by-reference.ts'
 import { findBinding, type ProxyBinding } from '../session/references/forwarding.ts'
@@ -22,7 +22,7 @@ export function accessMember(route: Route, options: CallOptions, name: string): 
     read,
     child: (childName, isPromise) => Reply.accessMember(read, childName, isPromise),
     getKind: () => route.getMemberKind?.(name),
-    noteLocalRead: (property, wasCalled) => noteLocalRead(route, name, { property, wasCalled }, options),
+    noteLocalUse: (use) => noteLocalUse(route, name, use, options),
   }
 }
 

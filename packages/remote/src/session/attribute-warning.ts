@@ -1,22 +1,18 @@
 // While the kind of `proxy.member` is unknown, `proxy.member.length` is the local function's. That is right for a
 // method and wrong for an attribute, so this module remembers such reads until the peer has reported the kind.
+// It does the same for writes, such as `proxy.member.limit = 5`.
 
 import { runDetached } from '../common/async-scope.ts'
 import { warnOnce } from '../common/warn-once.ts'
+import { type LocalUse, warnOfLocalWrite } from './member.ts'
 import type { CallOptions, Route } from './route.ts'
 
 /** The maximum number of routes that wait for a report. Beyond it, the oldest is forgotten. */
 const MAX_WAITING_ROUTES = 1000
 
-interface LocalRead {
-  readonly property: string
-  /** Whether the program has called the member since, which shows that it is a method. */
-  wasCalled(): boolean
-}
-
 interface LocalReads {
-  /** The first property that was read from each member. */
-  readonly properties: Map<string, LocalRead>
+  /** The first property that was used of each member. */
+  readonly properties: Map<string, LocalUse>
   readonly options: CallOptions
   /** The names of the attributes, if the peer had to be asked for them. Empty until it replies. */
   attributes?: readonly string[]
@@ -25,8 +21,8 @@ interface LocalReads {
 const readsByRoute = new WeakMap<Route, LocalReads>()
 const waitingRoutes = new Set<WeakRef<Route>>()
 
-/** Records that a property of a member of unknown kind was read from the local function. */
-export function noteLocalRead(route: Route, member: string, read: LocalRead, { token }: CallOptions): void {
+/** Records that a property of a member of unknown kind was read or written on the local function. */
+export function noteLocalUse(route: Route, member: string, use: LocalUse, { token }: CallOptions): void {
   let reads = readsByRoute.get(route)
   if (!reads) {
     reads = { properties: new Map(), options: token === undefined ? {} : { token } }
@@ -35,7 +31,7 @@ export function noteLocalRead(route: Route, member: string, read: LocalRead, { t
     if (oldest && waitingRoutes.size > MAX_WAITING_ROUTES) waitingRoutes.delete(oldest)
   }
   if (reads.properties.has(member)) return
-  reads.properties.set(member, read)
+  reads.properties.set(member, use)
   checkLocalReads(route)
 }
 
@@ -59,11 +55,13 @@ function checkAll(): void {
 function check(route: Route): void {
   const reads = readsByRoute.get(route)
   if (!reads?.properties.size) return
-  for (const [member, { property, wasCalled }] of reads.properties) {
+  for (const [member, { type, property, wasCalled }] of reads.properties) {
     const kind = reads.attributes?.includes(member) ? 'attribute' : route.getMemberKind?.(member)
     if (kind || wasCalled()) reads.properties.delete(member)
     // A getter that returns a method is reported as an attribute
-    if (kind === 'attribute' && !wasCalled()) warnOfLocalRead(member, property)
+    if (kind !== 'attribute' || wasCalled()) continue
+    if (type === 'read') warnOfLocalRead(member, property)
+    else warnOfLocalWrite(property)
   }
   if (!reads.attributes && reads.properties.size > 0) requestAttributes(route, reads)
 }

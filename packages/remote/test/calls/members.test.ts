@@ -156,6 +156,27 @@ describe('a proxy tells attributes from methods', () => {
     })
 })
 
+describe('a change to a part of an attribute', () => {
+  const { also } = useFixtures()
+
+  for (const change of [
+    'an assignment',
+    'an assignment before the first call',
+    'a nested assignment',
+    'a deletion',
+  ])
+    it(`warns once that ${change} does not reach the service`, async () => {
+      const program = also(startTypeScript(join(import.meta.dirname, '../helpers/local-writes.ts'), [change]))
+      assert.equal(await program.readLine(), '[]')
+      const [warning, ...others] = JSON.parse(await program.readLine()) as string[]
+      assert.match(
+        String(warning),
+        /^CZMQ_REMOTE_LOCAL_PROPERTY: The change to "limit" does not reach the service/,
+      )
+      assert.deepEqual(others, [])
+    })
+})
+
 describe('a stored member of an object by reference', () => {
   const serve = useServe()
 

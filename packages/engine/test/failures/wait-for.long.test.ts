@@ -1,0 +1,61 @@
+import { deepEqual, rejects } from 'node:assert/strict'
+import { python } from '../../src/index.ts'
+import { describeEngines } from '../started.ts'
+
+/** Runs one of several clients. The first reply of each is delivered just when the interrupt arrives. */
+const poll = python<(name: string) => AsyncIterable<unknown>>(`
+  import asyncio, signal, sys, time
+  from czmq_engine import task
+
+  def deliver(reply):
+      signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGINT])
+      task().report(0)
+      while signal.SIGINT not in signal.sigpending(): time.sleep(0.001)
+      try:
+          signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGINT])
+      finally:
+          reply.set_result(1)
+
+  async def call(function, *args): function(*args)
+
+  async def loop(name, read=asyncio.Future, begin=None):
+      reply = asyncio.Future()
+      (begin or asyncio.get_running_loop().call_soon)(deliver, reply)
+      try:
+          while True:
+              await asyncio.wait_for(reply, 1000)
+              reply = read()
+      except asyncio.CancelledError:
+          pass
+      # One more cancellation would cut this cleanup
+      sys.cleaned = await asyncio.wait_for(asyncio.sleep(0.05, name), 1000)
+
+  def always_ready(name): return loop(name, read=lambda: call(int))
+
+  def call_in_task(*args): asyncio.create_task(call(*args)).add_done_callback(asyncio.Task.exception)
+
+  def other_task(name): return loop(name, begin=call_in_task)
+
+  async def nested(name): await asyncio.wait_for(loop(name), 1000)
+
+  def own_loop(name): asyncio.run(loop(name))
+
+  async def generator(name): yield await loop(name)
+
+  def poll(name): return globals()[name](name)`)
+
+const readState = python<() => unknown[]>(`
+  import os, sys
+  def read_state(): return [os.getpid(), getattr(sys, 'cleaned', None), sys.gettrace()]`)
+
+describeEngines('a Python task that loops over wait_for', { language: 'python', count: 1 }, (engines) => {
+  for (const name of ['loop', 'always_ready', 'other_task', 'nested', 'generator', 'own_loop'])
+    it(`is stopped, cleans up and keeps its engine: ${name}`, async () => {
+      const [pid] = await engines().run(readState)
+      const stop = new AbortController()
+      const view = engines().with({ signal: stop.signal, report: () => stop.abort() })
+      const running = name === 'generator' ? view.stream(poll, name).next() : view.run(poll, name)
+      await rejects(running, { name: 'AbortError' })
+      deepEqual(await engines().run(readState), [pid, name, null])
+    })
+})

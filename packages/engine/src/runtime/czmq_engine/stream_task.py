@@ -9,11 +9,10 @@ from __future__ import annotations
 import asyncio
 from typing import Any
 
-from .streams import STREAM_TASK_NAME
-
 
 class StreamTask:
-    def __init__(self) -> None:
+    def __init__(self, name: str) -> None:
+        self.name = name
         # Both are created inside the event loop
         self.task: Any = None
         self.requests: Any = None
@@ -23,7 +22,7 @@ class StreamTask:
         loop = asyncio.get_running_loop()
         if self.task is None:
             self.requests = asyncio.Queue()
-            self.task = loop.create_task(self.serve(), name=STREAM_TASK_NAME)
+            self.task = loop.create_task(self.serve(), name=self.name)
         reply = loop.create_future()
         self.requests.put_nowait((step, is_closing, reply))
         try:

@@ -157,7 +157,7 @@ class Stream:
         if self.asyncio_task is None:
             from .stream_task import StreamTask
 
-            self.asyncio_task = StreamTask()
+            self.asyncio_task = StreamTask(STREAM_TASK_NAME)
         return state.engine.settle(self.asyncio_task.run(awaitable, is_closing))
 
     def end(self) -> None:

@@ -5,8 +5,8 @@ export interface OutputLine {
   /** The engine's name. */
   engine: string
   /**
-   * The task that printed the line, such as `resize of item 17`. Absent for output from native code and from
-   * subprocesses.
+   * The task that printed the line, such as `resize of item 17`, or `resize of items 32 to 33` for short
+   * tasks. Absent for output from native code and from subprocesses.
    */
   task?: string
   /** The stream that the line was written to. */

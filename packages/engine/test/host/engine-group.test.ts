@@ -121,5 +121,14 @@ for (const [language, { isThere, double, square, kind }] of Object.entries(LANGU
       one.leave()
       other.send(KIND.CALL, 1, ['get', 'a'])
       deepEqual(await other.receive(KIND.VALUE), { task: 1, body: 1 })
+
+      // A function is kept until its task has run, even if the engine has yet to read that task
+      const last = new Program(group, options)
+      const code = language === 'python' ? 'lambda: globals().update(a=3)' : '() => { globalThis.a = 3 }'
+      last.send(KIND.DEFINE, 1, { kind, code })
+      last.send(KIND.RUN, 1, [1, []])
+      last.leave()
+      other.send(KIND.CALL, 2, ['get', 'a'])
+      deepEqual(await other.receive(KIND.VALUE), { task: 2, body: 3 })
     })
   })

@@ -22,6 +22,33 @@ export function onAbort(signal: AbortSignal, callback: () => void): () => void {
   }
 }
 
+/**
+ * Calls a function with the first of the signals that is aborted, at once if one already is. Unlike
+ * `AbortSignal.any` on Node 20 and 22, this leaves nothing in a long-lived signal.
+ *
+ * @returns a function that removes the callback
+ */
+export function onFirstAbort(
+  signals: readonly (AbortSignal | undefined)[],
+  callback: (signal: AbortSignal) => void,
+): () => void {
+  const aborted = signals.find((signal) => signal?.aborted)
+  if (aborted !== undefined) {
+    callback(aborted)
+    return () => {}
+  }
+  const listen = (signal: AbortSignal) =>
+    onAbort(signal, () => {
+      removeAll()
+      callback(signal)
+    })
+  const removers = signals.filter((signal) => signal !== undefined).map(listen)
+  const removeAll = () => {
+    for (const remove of removers) remove()
+  }
+  return removeAll
+}
+
 function addSharedListener(signal: AbortSignal): Listener {
   const callbacks = new Set<() => void>()
   const run = () => {

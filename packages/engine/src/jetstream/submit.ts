@@ -26,6 +26,7 @@ export class Submission {
   #unconfirmedCount = 0
   #unconfirmedBytes = 0
   #wake: () => void = () => {}
+  #onIdle: () => void = () => {}
 
   constructor(options: SubmissionOptions) {
     this.#options = options
@@ -52,6 +53,12 @@ export class Submission {
     }
     await writer.setCount(this.#count, signal)
     return this.#count
+  }
+
+  /** Calls a function once no task is being written. Writes can outlast a `run` that has failed. */
+  whenIdle(callback: () => void): void {
+    if (this.#unconfirmedCount === 0) callback()
+    else this.#onIdle = callback
   }
 
   async #takeAll(items: Items): Promise<void> {
@@ -104,5 +111,6 @@ export class Submission {
     this.#unconfirmedCount--
     this.#unconfirmedBytes -= payload.length
     this.#wake()
+    if (this.#unconfirmedCount === 0) this.#onIdle()
   }
 }

@@ -2,8 +2,7 @@
 // free while the program consumes them.
 
 import { randomUUID } from 'node:crypto'
-import { anySignal } from '../common/any-signal.ts'
-import { onAbort } from '../common/on-abort.ts'
+import { onAbort, onFirstAbort } from '../common/on-abort.ts'
 import { decodeBody } from '../message/decode.ts'
 import { type IncomingMessage, KIND } from '../message/message.ts'
 import type { EngineQueue } from './engine-queue.ts'
@@ -60,8 +59,8 @@ export class Stream implements AsyncIterableIterator<unknown> {
   readonly #parts: StreamParts
   readonly #key = randomUUID()
   readonly #opener: TaskParts
+  /** Cancels the current request. It follows the caller's signal only during a request. */
   readonly #stop = new AbortController()
-  readonly #signal: AbortSignal
   readonly #items: IncomingMessage[] = []
   /** The engine and the process that hold the generator. */
   #owner: { engineQueue: EngineQueue; process: StreamOwner } | null = null
@@ -84,8 +83,6 @@ export class Stream implements AsyncIterableIterator<unknown> {
   constructor(parts: StreamParts) {
     this.#parts = parts
     this.#opener = parts.buildOpener(this.#key)
-    const { signal } = this.#opener.options
-    this.#signal = signal === undefined ? this.#stop.signal : anySignal(signal, this.#stop.signal)
   }
 
   [Symbol.asyncIterator](): this {
@@ -148,7 +145,7 @@ export class Stream implements AsyncIterableIterator<unknown> {
     try {
       await this.#run(request, this.#parts.queue)
     } catch (error) {
-      const wasStopped = this.#signal.aborted || error instanceof DOMException
+      const wasStopped = this.#stop.signal.aborted || error instanceof DOMException
       if (wasStopped && request.engineQueue !== null) this.#closeAbandoned(request.engineQueue)
       throw error
     }
@@ -205,20 +202,22 @@ export class Stream implements AsyncIterableIterator<unknown> {
     if (timeout !== undefined && this.#elapsedMs >= timeout) throw createTimeoutError(timeout)
     const options = {
       ...parts.options,
-      signal: this.#signal,
+      signal: this.#stop.signal,
       timeout: timeout === undefined ? undefined : timeout - this.#elapsedMs,
     }
     return new StreamRequest({ ...parts, options })
   }
 
   async #run(request: StreamRequest, queue: TaskQueue): Promise<unknown> {
+    const { timeout, signal } = this.#opener.options
+    const removeListener = onFirstAbort([signal], ({ reason }) => this.#stop.abort(reason))
     try {
       return await queue.run(request)
     } catch (error) {
-      const { timeout, signal } = this.#opener.options
       const hasTimedOut = error instanceof DOMException && error.name === 'TimeoutError' && !signal?.aborted
       throw hasTimedOut && timeout !== undefined && this.#elapsedMs > 0 ? createTimeoutError(timeout) : error
     } finally {
+      removeListener()
       this.#elapsedMs += request.time
     }
   }

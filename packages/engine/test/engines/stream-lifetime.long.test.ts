@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { Engines } from '../../src/index.ts'
 import { waitForExit } from '../exit.ts'
 import { collect } from '../items.ts'
+import { assertNoLeftovers } from '../leftovers.ts'
 import { postponeKills } from '../timers.ts'
 
 function* pids(): Generator<number> {
@@ -12,6 +13,13 @@ function* pids(): Generator<number> {
 async function readNextPid(stream: AsyncIterator<number>): Promise<number> {
   return (await stream.next()).value
 }
+
+describe('a finished stream', () => {
+  it('leaves nothing in its signal', async () => {
+    await using engines = await Engines.start({ count: 1 })
+    await assertNoLeftovers((signal) => collect(engines.with({ signal }).stream(() => [1])))
+  })
+})
 
 describe('an engine that reaches maxTasks or maxMemory with open streams', () => {
   postponeKills()

@@ -6,6 +6,7 @@ import type { FolderEnd } from '../transfer/folder-entries.ts'
 import { withFileSink, withFileSource } from '../transfer/local-files.ts'
 import { FolderDownload, openFolderSource } from '../transfer/local-folders.ts'
 import { baseNameOf, isFolderName, joinRemotePath } from '../transfer/names.ts'
+import { OpenSources } from '../transfer/open-sources.ts'
 import type { CopyOutcome, Transferred } from '../transfer/types.ts'
 import type { LocalEnd } from './transfer.ts'
 
@@ -32,11 +33,12 @@ export async function uploadPath({
   failures,
   copy,
 }: PathCopy): Promise<Transferred> {
-  const folderSource = allowsFolder ? await openFolderSource(local, failures) : null
+  const sources = new OpenSources()
+  const folderSource = allowsFolder ? await openFolderSource(local, failures, sources) : null
   if (folderSource === null)
     return { local, ...(await withFileSource(local, (source) => copy({ source }, remote))) }
   const target = isFolderName(remote) ? joinRemotePath(remote, basename(resolve(local))) : remote
-  const { failed = [], ...result } = await copy({ folderSource }, target)
+  const { failed = [], ...result } = await copy({ folderSource }, target).finally(() => sources.close())
   for (const each of failed) failures.add(each)
   return { ...result, local, ...listFailed(failures) }
 }

@@ -17,6 +17,8 @@ export interface PasswordOptions {
   hostKey?: string
   /** The PATH of the server's shell; this process's by default. */
   programs?: string
+  /** Handles the requests of a session, instead of the shell. */
+  serve?(session: EventEmitter): void
 }
 
 /** An ssh server with password authentication and a shell, which needs no system user. */
@@ -72,10 +74,10 @@ export async function startPasswordServer(options: PasswordOptions = {}): Promis
       forwarded.push(`${destIP}:${destPort}`)
       forward(accept(), destPort)
     })
-    connection.on('session', (accept: () => EventEmitter) => serve(accept(), programs))
+    connection.on('session', (accept: () => EventEmitter) => (options.serve ?? serve)(accept(), programs))
   })
   // Accept the sockets here, because those of ssh2's own server cannot be closed from outside
-  const server = createServer((socket) => {
+  const server = createServer({ noDelay: true }, (socket) => {
     sockets.add(socket)
     ssh.injectSocket(socket)
     socket.once('close', () => sockets.delete(socket))
@@ -125,7 +127,8 @@ function serve(session: EventEmitter, programs: string | undefined): void {
   })
 }
 
-function attach(channel: Channel, shell: ChildProcessWithoutNullStreams): void {
+/** Connects a channel to a program. */
+export function attach(channel: Channel, shell: ChildProcessWithoutNullStreams): void {
   shell.stdin.on('error', () => {})
   channel.on('error', () => {})
   channel.pipe(shell.stdin)

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
+import { itOnLinux } from '../../../../test/helpers/linux.ts'
 import { preload } from '../../../../test/helpers/preload.ts'
 import { skipWithout } from '../../../../test/helpers/skip.ts'
 import { startBox } from '../bed/box.ts'
@@ -15,7 +16,7 @@ const MARK_FLUSHED = 'int fchmod (int, unsigned); int fsync (int file) { return 
 describeNeeding(['git'], 'a commit of czmq-device backup --git', () => {
   const folder = freshFolder()
 
-  it('has flushed its objects, its branch and the index', async function () {
+  itOnLinux('has flushed its objects, its branch and the index', async function () {
     const [, major, minor] = /(\d+)\.(\d+)/.exec(String(execFileSync('git', ['--version']))) ?? []
     if (Number(major) === 2 && Number(minor) < 36) skipWithout(this, 'git 2.36')
     const { LD_PRELOAD = '' } = preload(this, MARK_FLUSHED)

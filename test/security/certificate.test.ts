@@ -269,6 +269,14 @@ describe('Certificate', () => {
       })
     }
 
+    it('names the certificate, not a temporary file, if its directory is a file', async () => {
+      writeFileSync(path('file'), '')
+      await assert.rejects(Certificate.generate().save(path('file/cert')), {
+        name: 'CzmqError',
+        message: /cert_secret' cannot be written: /,
+      })
+    })
+
     it('says that the directory of a new certificate does not exist', async () => {
       const expected = {
         code: 'ENOENT',

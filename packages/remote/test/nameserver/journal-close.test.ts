@@ -6,10 +6,12 @@ import { mock } from 'node:test'
 import { whileClosesFail } from '../../../../test/helpers/failing-close.ts'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { collectWarnings } from '../../../../test/helpers/warnings.ts'
-import { JournalStore } from '../../src/index.ts'
+import { JournalStore, NAMESERVER, Nameserver, type NameserverApi } from '../../src/index.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { record } from '../helpers/records.ts'
 
 describe('a journal whose file fails to close', () => {
+  const { context } = useFixtures()
   const folder = freshFolder()
   const path = (): string => join(realpathSync(folder()), 'journal')
   const openFailing = (): Promise<JournalStore> =>
@@ -48,5 +50,22 @@ describe('a journal whose file fails to close', () => {
     const [warning] = await collectWarnings(() => store.close())
     assert.equal(warning?.code, 'CZMQ_REMOTE_UNWRITABLE_JOURNAL')
     assert.match(warning.message, /may have lost its latest changes: EIO/)
+  })
+
+  // If stderr is on the same disk, a second warning would end the process
+  it('does not warn of a failed flush after a failed write', async () => {
+    const store = await JournalStore.open(path(), { sync: 600_000 })
+    await using names = await Nameserver.start({ address: 'tcp://127.0.0.1:*', store })
+    const api = context().connect<NameserverApi>(names.address, NAMESERVER)
+    await failFlushes()
+    writeFileSync(`${path()}.lock`, '1 - other')
+    const warnings = await collectWarnings(async () => {
+      await assert.rejects(api.register('tcp://127.0.0.1:1', ['com.foo.thing'], '/name'))
+      await names.close()
+    })
+    assert.deepEqual(
+      warnings.map(({ code }) => code),
+      ['CZMQ_REMOTE_UNWRITABLE_JOURNAL'],
+    )
   })
 })

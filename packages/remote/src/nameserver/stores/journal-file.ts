@@ -216,12 +216,13 @@ export class JournalFile {
     await this.#handle.datasync().catch(({ code, message }: NodeJS.ErrnoException) => {
       // The timer can fire while the handle is closed
       if (code === 'EBADF' || this.#fatalError) return
-      warnOnce(`The journal ${this.path} may have lost its latest changes: ${message}`, {
-        type: 'DaemonWarning',
-        code: 'CZMQ_REMOTE_UNWRITABLE_JOURNAL',
-        source: this,
-      })
+      this.warnOfFailure(`The journal ${this.path} may have lost its latest changes: ${message}`)
     })
+  }
+
+  /** Warns only once, because stderr may be on the same disk, and Node exits at the second warning that it cannot write. */
+  warnOfFailure(text: string): void {
+    warnOnce(text, { type: 'DaemonWarning', code: 'CZMQ_REMOTE_UNWRITABLE_JOURNAL', source: this })
   }
 }
 

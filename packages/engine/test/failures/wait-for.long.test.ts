@@ -18,9 +18,9 @@ const poll = python<(name: string) => AsyncIterable<unknown>>(`
 
   async def call(function, *args): function(*args)
 
-  async def loop(name, read=asyncio.Future, begin=None):
+  async def loop(name, read=asyncio.Future):
       reply = asyncio.Future()
-      (begin or asyncio.get_running_loop().call_soon)(deliver, reply)
+      asyncio.get_running_loop().call_soon(deliver, reply)
       try:
           while True:
               await asyncio.wait_for(reply, 1000)
@@ -32,9 +32,12 @@ const poll = python<(name: string) => AsyncIterable<unknown>>(`
 
   def always_ready(name): return loop(name, read=lambda: call(int))
 
-  def call_in_task(*args): asyncio.create_task(call(*args)).add_done_callback(asyncio.Task.exception)
-
-  def other_task(name): return loop(name, begin=call_in_task)
+  async def gather(name):
+      try:
+          # The interrupt ends the last job, and so completes the result
+          await asyncio.wait_for(asyncio.gather(call(deliver, asyncio.Future()), return_exceptions=True), 1000)
+      finally:
+          sys.cleaned = await asyncio.sleep(0.05, name)
 
   async def nested(name): await asyncio.wait_for(loop(name), 1000)
 
@@ -48,8 +51,8 @@ const readState = python<() => unknown[]>(`
   import os, sys
   def read_state(): return [os.getpid(), getattr(sys, 'cleaned', None), sys.gettrace()]`)
 
-describeEngines('a Python task that loops over wait_for', { language: 'python', count: 1 }, (engines) => {
-  for (const name of ['loop', 'always_ready', 'other_task', 'nested', 'generator', 'own_loop'])
+describeEngines('a Python task that uses wait_for', { language: 'python', count: 1 }, (engines) => {
+  for (const name of ['loop', 'always_ready', 'gather', 'nested', 'generator', 'own_loop'])
     it(`is stopped, cleans up and keeps its engine: ${name}`, async () => {
       const [pid] = await engines().run(readState)
       const stop = new AbortController()

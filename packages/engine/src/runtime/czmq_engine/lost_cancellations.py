@@ -18,15 +18,15 @@ MAX_TRACED_CALLS = 100_000  # tracing slows a task's cleanup, which has only a s
 
 
 def watch_wait_for(task: float) -> None:
-    """Watches `wait_for` until the interrupted task has ended, unless a debugger or the like is tracing."""
+    """Watches `wait_for` until the interrupted task has ended, unless a debugger or the like is tracing.
+
+    Not for an interrupt inside a coroutine: its end often completes what `wait_for` awaits, such as a
+    `gather`, and a repeated cancellation would then cut the cleanup that follows.
+    """
     if sys.version_info >= (3, 12) or sys.gettrace():
         return
-    asyncio: Any = sys.modules.get('asyncio')
-    try:
-        asyncio.get_running_loop()
-        code = asyncio.tasks.wait_for.__code__
-    except (AttributeError, RuntimeError):  # asyncio is not in use
-        return
+    asyncio: Any = sys.modules['asyncio']
+    code = getattr(asyncio.tasks.wait_for, '__code__', None)
     sys.settrace(Tracer(task, asyncio, code).on_call)
 
 

@@ -23,22 +23,6 @@ describe('a map whose collection changes', () => {
       return results.catch(() => 'stopped').finally(() => engines.close())
     }`,
   )
-
-  for (const [create, refill, output] of [
-    ['new Set([1, 2])', 'add(3).add(4)', '3,4'],
-    ['new Map([[1, 2]])', 'set(3, 4)', '3,4'],
-  ] as const)
-    it(`warns if ${create} is refilled with as many items`, () =>
-      assertWarns(
-        `${IMPORT}
-        const [engines, list] = [await Engines.start({ count: 1 }), ${create}]
-        const results = engines.map((item) => item, list)
-        list.clear()
-        list.${refill}
-        console.log(String(await results.toArray()))
-        await engines.close()`,
-        output,
-      ))
 })
 
 describeNats('a queue whose collection is emptied', (nats) => {

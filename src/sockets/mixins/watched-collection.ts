@@ -47,7 +47,7 @@ export class WatchedCollection {
     if (this.#signal?.aborted) return
     warnOnce(
       'CZMQ_CHANGED_MESSAGES',
-      'A collection was changed while sendMany was reading it, so messages may be missing. To reuse it, pass [...batch] or batch.splice(0). To stop the call, use a signal',
+      'A collection was changed while sendMany was reading it, so messages may be missing or repeated. To reuse it, pass [...batch] or batch.splice(0). To stop the call, use a signal',
     )
   }
 }

@@ -51,6 +51,6 @@ function warnOfChange(signal: AbortSignal | undefined): void {
   if (signal?.aborted) return
   warnOnce(
     'CZMQ_ENGINE_CHANGED_ITEMS',
-    'A collection was changed while map, starmap or submit was reading it, so items may be missing. To reuse it, pass [...batch] or batch.splice(0). To stop the call, use a signal',
+    'A collection was changed while map, starmap or submit was reading it, so items may be missing or repeated. To reuse it, pass [...batch] or batch.splice(0). To stop the call, use a signal',
   )
 }

@@ -63,6 +63,11 @@ for (const way of ['directly', 'through an agent'])
       await rejects(change, /is unclear/)
     })
 
+    it('ignores the index that map() passes in the place of options', async () => {
+      const call: (command: string) => Promise<string> = host
+      deepEqual(await Promise.all(['odd', 'odd'].map(call)), ['The moon is full', 'The moon is full'])
+    })
+
     it('uses inherited options', () =>
       rejects(host.configure('odd', Object.create({ onUnclear: 'stop' })), /is unclear/))
   })

@@ -1,9 +1,8 @@
 import { exec } from 'node:child_process'
 import { closeSync, openSync, readSync, statSync } from 'node:fs'
-import { access, readFile } from 'node:fs/promises'
-import { dirname } from 'node:path'
+import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
-import { containsKey, cutAtKey, describeKeyAsPath, isKeyContent } from '../common/key-content.ts'
+import { cutAtKey, describeKeyAsPath, isKeyContent } from '../common/key-content.ts'
 import { SecretMissing } from './errors.ts'
 
 /** An opaque secret string that never appears in logs, errors, inspection output or JSON. */
@@ -24,9 +23,6 @@ interface Source {
 
 /** The size of the largest file that is read before the device asks for its secret. */
 const MAX_PEEK_BYTES = 1 << 16
-/** Matches a name in the usual style of environment variables. Any other text may be a password. */
-const USUAL_VARIABLE = /^(?:[A-Z]+|[A-Z\d]*_[A-Z\d_]*)$/
-const NOT_SHOWN = 'is not shown, because it may be the secret itself'
 /** Keeps the sources separate from the opaque objects that programs pass around. */
 const sources = new WeakMap<Secret, Source>()
 /** The names of the environment variables that hold secrets. */
@@ -123,20 +119,8 @@ async function readSecretFile(path: string): Promise<string> {
   try {
     return stripNewline(await readFile(path, 'utf8'))
   } catch (error) {
-    if (isKeyContent(path)) throw new Error(describeKeyAsPath('its source'))
-    const { message, path: tried } = error as NodeJS.ErrnoException
-    if (tried === undefined || (await isCertainPath(tried))) throw error
-    throw new Error(`${message.replace(/, open '.*/s, '')}. The path ${NOT_SHOWN}`)
+    throw isKeyContent(path) ? new Error(describeKeyAsPath('its source')) : error
   }
-}
-
-/** Resolves to whether a file exists, or names a folder that exists. Any other text may be a password. */
-async function isCertainPath(path: string): Promise<boolean> {
-  const folder = dirname(path)
-  return access(dirname(folder) === folder ? path : folder).then(
-    () => true,
-    () => false,
-  )
 }
 
 function peekFile(path: string): string | undefined {
@@ -166,10 +150,8 @@ export function isSecretVariable(name: string, value: string, secrets: readonly 
 
 function readVariable(name: string): string {
   const value = process.env[name]
-  if (value !== undefined) return value
-  const isShown = USUAL_VARIABLE.test(name) || containsKey(String(name))
-  if (isShown) throw new Error(cutAtKey(`the environment variable ${name} is not set`))
-  throw new Error(`its environment variable is not set. The name ${NOT_SHOWN}`)
+  if (value === undefined) throw new Error(cutAtKey(`the environment variable ${name} is not set`))
+  return value
 }
 
 async function runSecretCommand(line: string): Promise<string> {

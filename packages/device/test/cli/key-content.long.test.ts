@@ -120,32 +120,17 @@ describe('a password in the place of its path', () => {
       match(err, /argument '…' is invalid\. This environment variable is not set/)
     })
 
-  it('is not shown for ANSIBLE_VAULT_PASSWORD_FILE', async () => {
-    const { out, err } = await czmqDevice(['check', putVault()], {
-      env: { ANSIBLE_VAULT_PASSWORD_FILE: "open'sesame" },
+  for (const text of ["open'\nsesame", '/tmp/sesame', 'sesame!'.repeat(50)])
+    it(`is not shown for ANSIBLE_VAULT_PASSWORD_FILE: ${JSON.stringify(text.slice(0, 12))}`, async () => {
+      const { out, err } = await czmqDevice(['check', putVault()], {
+        env: { ANSIBLE_VAULT_PASSWORD_FILE: text },
+      })
+      match(out + err, /ANSIBLE_VAULT_PASSWORD_FILE could not be read: (ENOENT|ENAMETOOLONG)/)
+      doesNotMatch(out + err, /sesame/)
     })
-    match(out + err, /ANSIBLE_VAULT_PASSWORD_FILE could not be read: ENOENT/)
-    doesNotMatch(out + err, /sesame/)
-  })
 
-  it('is not shown for the file or variable of a secret', async () => {
-    for (const text of [
-      'sesame',
-      '/sesame',
-      'open/sesame',
-      "open'\nsesame",
-      'SESAME42',
-      'sesame!'.repeat(50),
-    ])
-      for (const source of [secret.file, secret.env]) {
-        const error = await readVault(source(text))
-        match(error, /could not be read: .* is not shown/)
-        doesNotMatch(error, /sesame/i)
-      }
-  })
-
-  it('is told apart from a missing file in a folder, and from a usual variable', async () => {
-    match(await readVault(secret.file(`${folder()}/missing`)), /ENOENT.*missing'/)
-    match(await readVault(secret.env('VAULT_2')), /variable VAULT_2 is not set/)
+  it('is not assumed for a mistyped path or variable of a secret', async () => {
+    match(await readVault(secret.file('secrets/missing')), /ENOENT.*'secrets\/missing'/)
+    match(await readVault(secret.env('vault_pass')), /variable vault_pass is not set/)
   })
 })

@@ -4,7 +4,7 @@
 // A row is a kind of transfer and a change, with or without a checksum, directly or through an agent. By default, a
 // share of the rows runs, chosen in rotation. With DEVICE_MATRIX=all, every row runs.
 
-import { equal, match, ok } from 'node:assert/strict'
+import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import fs from 'node:fs'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
@@ -246,6 +246,26 @@ describeWith(
         if (step === 'command') fs.appendFileSync(source, 'more')
       })
       match(String(result), /^TransferFailed: .* another sha256 checksum/)
+    })
+
+    it('is not downloaded while it is written anew, even if another file is removed', async () => {
+      const row = createRow('download of a folder', 'truncated', 'directly')
+      const options = { ...row.options, onError: 'continue' } as const
+      let hasListed = false
+      const result = await transfer({ ...row, options }, (step) => {
+        if (step === 'other' && !hasListed) fs.writeFileSync(`${from}/lock`, 'locked')
+        if (step === 'open') {
+          hasListed = true
+          applyChange(row)
+        }
+        if (step === 'command' && hasListed) {
+          fs.appendFileSync(source, 'more')
+          fs.rmSync(`${from}/lock`, { force: true })
+        }
+      })
+      ok(!(result instanceof Error), String(result))
+      deepEqual(result.failed?.map(({ path }) => path).sort(), ['data', 'lock'])
+      equal(identifyCopy(row), 'unchanged')
     })
 
     it('is closed after the upload of its folder has failed', async () => {

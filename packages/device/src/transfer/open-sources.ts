@@ -3,7 +3,7 @@ import { type FileHandle, open } from 'node:fs/promises'
 import { closeSource } from './local-files.ts'
 
 /** The maximum number of files that all uploads keep open together. Further files are opened for each read. */
-const MAX_KEPT_FILES = 128
+const MAX_KEPT_FILES = 32
 let keptCount = 0
 
 /**

@@ -17,7 +17,12 @@ let statusFiles: string[] = []
 export function waitUntilIdle(): void {
   for (;;) {
     const before = readThreads()
-    if (before.every((each) => each.startsWith('S')) && !hasBacklog() && `${before}` === `${readThreads()}`)
+    if (
+      before.every((each) => each.startsWith('S')) &&
+      !waitsForLock() &&
+      !hasBacklog() &&
+      `${before}` === `${readThreads()}`
+    )
       return
     Atomics.wait(neverNotified, 0, 0, POLL_INTERVAL_MS)
   }
@@ -34,6 +39,11 @@ function readThreads(): string[] {
   return statusFiles.map(
     (file) => `${readFileSync(file, 'utf8').match(/(?<=^(?:State|voluntary_ctxt_switches):\t)\w+/gm)}`,
   )
+}
+
+/** Such a thread sleeps, too, but in the middle of its work. */
+function waitsForLock(): boolean {
+  return statusFiles.some((file) => readFileSync(file.replace(/status$/, 'wchan'), 'utf8').includes('futex'))
 }
 
 function hasBacklog(): boolean {

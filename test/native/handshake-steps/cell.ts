@@ -16,6 +16,8 @@ export interface Stage {
   readonly credentials: Credentials
   /** Resolves when the first sockets have been bound. */
   readonly started: Promise<void>
+  /** Resolves when the authenticator that decides on later connections has all its settings. */
+  readonly configured: Promise<void>
   /** Resolves when the held connections and decisions continue. */
   readonly released: Promise<void>
   /** Resolves when libzmq has caught up with that. */
@@ -162,14 +164,17 @@ export class Cell {
 
   async #addRelay(step: string): Promise<Relay> {
     const { setup } = this.plan
-    const { started, settled } = this.stage
+    const { started, configured, settled } = this.stage
     const relay = new Relay({
       setup,
       step,
       address: await freshAddress(setup),
       target: setup.link === 'binds' ? this.#serverAddress : await freshAddress(setup),
       hold: () => this.#hold(),
-      admission: { first: started, later: step === 'zap.early' ? settled : started },
+      admission: {
+        first: started,
+        later: step === 'zap.early' ? settled.then(() => configured) : configured,
+      },
     })
     this.relays.push(relay)
     await relay.listen()

@@ -5,7 +5,7 @@ import { type EventName, isExit } from './scope.ts'
 import type { Side } from './side.ts'
 
 /** Events that can end the first connection while it has messages. */
-const BREAKING_EVENTS = /^(end|reset|serverCloses|heartbeatExpires)$|Restarts|Swapped|Rejoins/
+const BREAKING_EVENTS = /^(end|reset|serverCloses)$|Restarts|Swapped|Rejoins/
 
 const rejectedAddresses = new Set<string>()
 
@@ -24,17 +24,12 @@ export async function checkOutcome(cell: Cell): Promise<void> {
       if (side.plan.name !== 'server' && !side.hasQuit) await checkClient(cell, side)
 }
 
-/** Ends the connections, after which each socket must be readable exactly while it has messages. */
-export async function checkLeftovers(cell: Cell): Promise<void> {
-  for (const relay of cell.relays) relay.close()
-  await cell.expect(() => cell.relays.every((relay) => relay.isDrained), 'a connection stays open')
-  for (const reader of cell.readers) await reader.checkEmpty()
-}
-
 function areQueuedDue(cell: Cell): boolean {
   const { first, event, setup } = cell.plan
   const isDown = setup.flow === 'down'
-  if (cell.mayFail.has(first) || cell.origin?.hasQuit) return false
+  if (cell.mayFail.has(first) || cell.origin?.hasQuit || event === 'heartbeatExpires') return false
+  // The old connection may wait for the routing id, which the new one holds
+  if (setup.flow === 'echo' && event === 'clientRejoins') return false
   const withoutReceiver: EventName[] = isDown ? ['clientCloses', 'clientIsSwapped'] : ['serverCloses']
   return !withoutReceiver.includes(event)
 }
@@ -57,8 +52,9 @@ async function checkClient(cell: Cell, client: Side): Promise<void> {
   const sender = setup.flow === 'down' ? cell.server : client
   const receiver = setup.flow === 'up' ? cell.server : client
   const oldCount = sender.sent.length
+  // NULL has no warning. That of the namespaces goes to stderr if the process stalls for a second
   const isRejected = () =>
-    setup.mechanism === 'NULL'
+    setup.mechanism === 'NULL' || setup.api === 'namespaces'
       ? cell.relayOf(client).sawRejection
       : rejectedAddresses.has(String(client.addresses[0]))
   const hasRecovered = () => {

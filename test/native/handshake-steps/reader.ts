@@ -14,15 +14,21 @@ export class Reader {
     this.#read().catch((error) => cell.check(side.isClosed, `a receive fails: ${error}`))
   }
 
+  /** Waits until the socket is not readable. */
+  async catchUp(): Promise<void> {
+    const { socket, isClosed } = this.#side
+    const isIdle = () => isClosed || (!this.#isReceiving && !socket.isReadable())
+    await this.#cell.expect(isIdle, 'a readable socket is not polled')
+  }
+
   /** Checks that no message is left once the socket is not readable. Call it when no more can arrive. */
   async checkEmpty(): Promise<void> {
+    await this.catchUp()
     const { socket, isClosed } = this.#side
-    if (isClosed) return
-    await this.#cell.expect(
-      () => !this.#isReceiving && !socket.isReadable(),
-      'a readable socket is not polled',
+    this.#cell.check(
+      isClosed || (await socket.tryReceive()) === null,
+      'a socket has a message, but is not readable',
     )
-    this.#cell.check((await socket.tryReceive()) === null, 'a socket has a message, but is not readable')
   }
 
   async #read(): Promise<void> {

@@ -147,5 +147,6 @@ export function isIdle({ step }: CellPlan): boolean {
 /** Whether the server cannot have asked its authenticator when the connection is held. */
 export function isBeforeDecision({ setup, step }: CellPlan): boolean {
   const { commands, verdict } = HANDSHAKES[setup.mechanism]
+  if (setup.mechanism === 'NULL') return step.startsWith('c.greeting')
   return ['greeting', ...commands.slice(0, verdict)].some((unit) => step.includes(unit))
 }

@@ -21,7 +21,7 @@ export async function waitUntil(condition: () => boolean | Promise<boolean>): Pr
 
 /**
  * Lets libzmq's threads and the relays catch up, by opening and closing connections that need all of them. This
- * puts an event at its step, even on a busy machine. No check depends on it.
+ * puts an event at its step, even on a busy machine. Each thread handles its commands in order.
  */
 export async function settle(api: Api): Promise<void> {
   const server = createServer()

@@ -47,8 +47,8 @@ async function checkQueued(cell: Cell): Promise<void> {
 async function checkClient(cell: Cell, client: Side): Promise<void> {
   const { setup, event } = cell.plan
   const [mayPass, mayFail] = [cell.mayPass.has(client.plan.name), cell.mayFail.has(client.plan.name)]
-  // A closed client owes a warning only for the messages that it loses
-  if (client.isClosed && (mayPass || client.sent.length === 0)) return
+  // A closed client owes a warning only for the messages that it loses, and not after a finite linger
+  if (client.isClosed && (mayPass || client.sent.length === 0 || client.plan.linger !== undefined)) return
   const sender = setup.flow === 'down' ? cell.server : client
   const receiver = setup.flow === 'up' ? cell.server : client
   const oldCount = sender.sent.length

@@ -1,11 +1,13 @@
 /**
  * Cleanup at process exit, after the program's own `exit` listeners have run. It destroys the C objects that
  * hold resources other than memory, such as sockets, so that libczmq reports no dangling sockets. Objects
- * that hold only memory are left to the operating system.
+ * that hold only memory are left to the operating system. docs/internals/lifetime.md explains the order of
+ * the steps.
  */
 
+import { waitForCollectedContexts } from '../raw/threads/collected-contexts.ts'
 import { watchExitCauses } from '../raw/threads/exit-cause.ts'
-import { beginExit, finishExit, mustWaitForServers, waitForServers } from '../raw/threads/exit-wait.ts'
+import { beginExit, mustWaitForServers, waitForServers, waitForWatched } from '../raw/threads/exit-wait.ts'
 import type { Pointer } from '../raw/types.ts'
 import { afterExitListeners } from './exit-listener.ts'
 
@@ -63,7 +65,8 @@ function runHooks(code: unknown): void {
     runCollectingErrors(waitForServers, failures)
   }
   runAndRemove([...hooks], failures)
-  runCollectingErrors(finishExit, failures)
+  runCollectingErrors(waitForWatched, failures)
+  runCollectingErrors(waitForCollectedContexts, failures)
   if (failures.length > 0) throw failures[0]
 }
 

@@ -1,7 +1,7 @@
 import { failure } from '../guards/failure.ts'
 import { adopt, isHandle, onDestroy, pointerOf } from '../handles/handle.ts'
 import { newZauth } from '../raw/compat/zauth.ts'
-import { contextOf, findOwningContext } from '../raw/compat/zctx.ts'
+import { contextOf, findOwningContext } from '../raw/compat/zctx-state.ts'
 import type { AgentSetup } from '../raw/threads/zap-commands.ts'
 import { type Zctx, zctxKind } from '../zctx/kind.ts'
 import { type Zauth, zauthKind } from './kind.ts'

@@ -4,7 +4,7 @@ import { openAgent, type ZapAgent } from '../threads/zap-agent.ts'
 import type { AgentSetup } from '../threads/zap-commands.ts'
 import { cast, type Pointer, type Ref, type Variadic } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
-import { contextOf, startContext } from './zctx.ts'
+import { contextOf, startContext } from './zctx-state.ts'
 import { formatString } from './zsocket.ts'
 
 /**

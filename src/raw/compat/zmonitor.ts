@@ -8,7 +8,9 @@ import { poll } from '../io/poll.ts'
 import { openSocket } from '../threads/worker-cleanup.ts'
 import { cast, type Pointer, type Ref } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
-import { closeSocket, contextOf, startContext } from './zctx.ts'
+import { addUser } from './context-users.ts'
+import { closeSocket } from './zctx-end.ts'
+import { contextOf, startContext } from './zctx-state.ts'
 
 /** The monitor class of CZMQ 3. The library's own `zmonitor` is an actor. */
 export interface ZmonitorCompatFunctions {
@@ -84,6 +86,7 @@ function create(ctx: Pointer, socket: Pointer, events: number): Pointer<'zmonito
   if (!pair) return null
   for (const option of [zmq.LINGER, zmq.RCVHWM]) native.zmq_setsockopt(pair, option, new Uint8Array(4), 4)
   context.sockets.add(pair)
+  addUser(pair, context.handle?.deref())
   if (!connect(socket, pair, events)) {
     closeSocket(context, pair)
     return null

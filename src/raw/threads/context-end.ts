@@ -29,6 +29,14 @@ export function startTerminating(context: Pointer): ((milliseconds: number) => b
   const found = addon()
   const ending = found?.endContext(context, 0)
   if (found && ending) return (milliseconds) => found.hasEnded(ending, milliseconds)
+  return startTerminatingAtOnce(context)
+}
+
+/**
+ * Like {@link startTerminating}, but does not first wait for the lingering sockets that the addon watches. Their
+ * watches end, so their failed handshakes are not reported.
+ */
+export function startTerminatingAtOnce(context: Pointer): ((milliseconds: number) => boolean) | null {
   const thread = runJoinable('zmq_ctx_term', context)
   return thread === null ? null : (milliseconds) => joinWithin(thread, milliseconds)
 }

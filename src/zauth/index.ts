@@ -16,6 +16,9 @@
  * const server = zsocket.new(context, zmq.PULL)
  * zcert.apply(service, server)
  * zsocket.setCurveServer(server, true)
+ * // With these two options, the server accepts no client while it has no authenticator
+ * zsocket.setZapDomain(server, 'global')
+ * zsocket.setZapEnforceDomain(server, true)
  * zsocket.bind(server, 'tcp://127.0.0.1:*') // after all options
  * zctx.destroy(context)
  * ```

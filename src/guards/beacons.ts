@@ -66,5 +66,8 @@ function isLinkLocal(address: string): boolean {
 
 function requireInterface(name: string): void {
   if (!Object.hasOwn(os.networkInterfaces(), name))
-    throw new CzmqError('ENODEV', `ENODEV: there is no network interface '${name}'`)
+    throw new CzmqError(
+      'ENODEV',
+      `ENODEV: there is no network interface '${name}'. Name one that os.networkInterfaces() lists, or retry when the network is up`,
+    )
 }

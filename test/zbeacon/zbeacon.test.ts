@@ -47,6 +47,16 @@ describe('zbeacon', () => {
     assert.equal(liveHandles(), 0)
   })
 
+  it('names the remedies for ENODEV', () => {
+    const before = zsys.interface()
+    zsys.setInterface(LOOPBACK)
+    try {
+      assert.throws(() => zbeacon.new(PORT), { code: 'ENODEV', message: /zsys\.setInterface.* class Beacon/ })
+    } finally {
+      zsys.setInterface(before)
+    }
+  })
+
   it('refuses a context that was destroyed', () => {
     const context = zctx.new()
     zctx.destroy(context)

@@ -29,6 +29,9 @@ import { evaluate, installTarballs } from './project.mjs'
 const PRINT_LIBRARY = `const { path, origin, patched, addon } = require('czmq').library
 JSON.stringify({ path, origin, patched, addon: addon?.path })`
 
+const REBUILD_ADVICE = `If it was built from another version of this clone, build it again:
+see node_modules/czmq/docs/guide/bundling.md#packaging-for-other-platforms`
+
 const UNPATCHED_NOTE = `This library lacks czmq's patches: peers can abort the process, and messages can be lost.
 The cases are in node_modules/czmq/SECURITY.md and node_modules/czmq/docs/guide/system-libzmq.md.`
 
@@ -58,10 +61,20 @@ export function installInProject(machine, folder, options) {
   })
   if (!installTarballs(project, tarballs, { npmArgs: options.npmArgs, unwanted, manager })) return
   machine.say(`Installed ${tarballs.map(({ name }) => name).join(', ')}`)
-  for (const name of listNativeDependencies(folder))
-    if (!tarballs.some((each) => each.name === name))
-      machine.say(`Warning: ${name} was not updated. Run this command on its platform, too.`)
+  warnOfOtherNativePackages(project, tarballs)
   reportLibrary(machine, describeLibrary(project), choice)
+}
+
+/**
+ * Warns of the project's native packages for other platforms, which the installer does not build.
+ *
+ * @param {Pick<Machine, 'project' | 'say'>} machine with the user's project
+ * @param {{ name: string }[]} installed
+ */
+export function warnOfOtherNativePackages(machine, installed) {
+  for (const name of listNativeDependencies(machine.project))
+    if (!installed.some((each) => each.name === name))
+      machine.say(`Warning: ${name} was not updated. ${REBUILD_ADVICE}`)
 }
 
 /**

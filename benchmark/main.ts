@@ -59,6 +59,7 @@ await runCommand({
     costs: measureMessageCosts,
     'round-trip-costs': measureRoundTripCosts,
   },
+  withSystemLibrary: ['frames'],
   describePeers() {
     const pyzmq = findPyzmq()
     return [describePackage(ROOT, 'zeromq'), ...(pyzmq ? [`pyzmq ${pyzmq.version}`] : [])]

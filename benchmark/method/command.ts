@@ -5,7 +5,7 @@ import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { publish, updateQuotes } from '../pages/publish.ts'
 import { findResults, readPage } from '../pages/results.ts'
-import { describeConditions, hasChangedCode } from './conditions.ts'
+import { describeConditions, describeLibrary, describeSystemLibrary, hasChangedCode } from './conditions.ts'
 import { preferNativePackage, usesNativePackage } from './library.ts'
 import { stopPrograms } from './programs.ts'
 import { settings } from './settings.ts'
@@ -19,6 +19,8 @@ export interface Suite {
    * the command line and in the page's `results` marker.
    */
   readonly benchmarks: Readonly<Record<string, () => Promise<string> | string>>
+  /** The benchmarks in which czmq always uses the system's library. */
+  readonly withSystemLibrary?: readonly string[]
   /** Returns the names and versions of the peers. */
   describePeers(): string[]
 }
@@ -67,7 +69,10 @@ function assertPublishable(): void {
 async function runBenchmark(suite: Suite, name: string, peers: string[]): Promise<void> {
   const start = performance.now()
   try {
-    const conditions = await describeConditions(peers)
+    const library = suite.withSystemLibrary?.includes(name)
+      ? describeSystemLibrary()
+      : await describeLibrary()
+    const conditions = await describeConditions([library, ...peers])
     const results = `${await suite.benchmarks[name]?.()}\n\n${conditions}`
     console.log(`\n${results}\n`)
     if (settings.publish) publish(suite.page, name, results)

@@ -1,10 +1,10 @@
 // Describes the code and the machine that a table's results are from.
 
-import { spawnSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { availableParallelism, cpus } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ROOT } from '../pages/results.ts'
-import { usesNativePackage } from './library.ts'
+import { DEFAULT_LIBRARY_ENV, usesNativePackage } from './library.ts'
 import { settings } from './settings.ts'
 
 const LOAD_SAMPLE_MS = 500
@@ -29,7 +29,8 @@ async function measureIdleShare(): Promise<number> {
   return Math.min(100, Math.round((100 * (readIdleMs() - before)) / (performance.now() - start)))
 }
 
-async function describeLibrary(): Promise<string> {
+/** Describes the library that czmq uses by default in this run. */
+export async function describeLibrary(): Promise<string> {
   const { major, minor, patch } = (await import('czmq')).zmq.version()
   const source = usesNativePackage()
     ? 'the native package'
@@ -37,11 +38,22 @@ async function describeLibrary(): Promise<string> {
   return `${source} (libzmq ${major}.${minor}.${patch})`
 }
 
+/** Describes the system's library. Another process loads it, because this one may use the native package. */
+export function describeSystemLibrary(): string {
+  const args = [
+    '-p',
+    "const { major, minor, patch } = require('czmq').zmq.version(); [major, minor, patch].join('.')",
+  ]
+  const env = { ...process.env, ...DEFAULT_LIBRARY_ENV }
+  const version = execFileSync(process.execPath, args, { cwd: ROOT, env, encoding: 'utf8' }).trim()
+  return `the system's library (libzmq ${version})`
+}
+
 /** Returns the caption of a table. Call it before the measurement. */
-export async function describeConditions(peers: string[]): Promise<string> {
+export async function describeConditions(libraries: string[]): Promise<string> {
   const commit = `\`${git('rev-parse', '--short=8', 'HEAD') || 'unknown'}\`${hasChangedCode() ? ' with changes' : ''}`
   const runs = settings.smoke ? 'a smoke test, whose results mean nothing' : `runs: ${settings.runs}`
   const machine = `${cpus()[0]?.model}, ${availableParallelism()} cores, ${await measureIdleShare()}% idle beforehand`
-  const versions = [`Node ${process.versions.node}`, await describeLibrary(), ...peers]
+  const versions = [`Node ${process.versions.node}`, ...libraries]
   return `Commit ${commit}; ${runs}; ${machine}.\n${versions.join(', ')}.`
 }

@@ -106,7 +106,8 @@ async function runProcess({ files, nice }, settings) {
  */
 async function compileTests(files, folder) {
   const paths = files.map((file) => resolve(file))
-  if (process.env.NODE_V8_COVERAGE) return { hooks: [HOOKS], files: paths, nodeOptions: ['--import=tsx'] }
+  // With all of tsx, mocha would load the tests as CommonJS, and so break the functions that they send to engines
+  if (process.env.NODE_V8_COVERAGE) return { hooks: [HOOKS], files: paths, nodeOptions: ['--import=tsx/esm'] }
   const entryPoints = [HOOKS, ...paths]
   const { outputs } = await compile({ entryPoints, outbase: ROOT, outdir: folder, splitting: true })
   const [hooks = '', ...compiled] = entryPoints.map((entry) => outputs.get(entry) ?? '')

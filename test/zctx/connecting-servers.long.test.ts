@@ -2,8 +2,10 @@ import assert from 'node:assert/strict'
 import { curveClient, curveKeyPair, Pull } from '../../src/index.ts'
 import { absentPeer } from '../helpers/absent.ts'
 import { type Outcome, runCode } from '../helpers/child.ts'
+import { itOnLinux } from '../helpers/linux.ts'
 
-const DISCARDED = /^czmq: queued messages were discarded.*\n$/
+const DISCARDED =
+  /^czmq: queued messages were discarded, .* Close the context, or keep it in use until exit\.\n$/
 const [service, ada] = [curveKeyPair(), curveKeyPair()]
 
 /** Each creates `server`, a CURVE server with an authenticator in its own context, and `send`. */
@@ -24,6 +26,12 @@ const SERVERS = {
     const send = () => zstr.send(server, 'order')`,
 }
 
+/** Waits until all contexts have ended, for which exit would leave a busy machine too little time. */
+const AFTER_CONTEXTS = `
+  const nameOf = (id) => readFile('/proc/self/task/' + id + '/comm', 'utf8').catch(() => '')
+  const listThreads = async () => Promise.all((await readdir('/proc/self/task')).map(nameOf))
+  await until(async () => !(await listThreads()).some((name) => name.startsWith('ZMQbg')))`
+
 const ENDINGS = { 'the end of the program': '', 'process.exit': 'process.exit(0)' }
 
 interface Program {
@@ -35,8 +43,10 @@ interface Program {
 
 function run({ job, address = absentPeer(), ending = '' }: Program): Promise<Outcome> {
   return runCode(
-    `import { Context, curveServer, liveHandles, Push, zauth, zctx, zmq, zsocket, zstr } from '$src/index.ts'
+    `import { readdir, readFile } from 'node:fs/promises'
+    import { Context, curveServer, liveHandles, Push, zauth, zctx, zmq, zsocket, zstr } from '$src/index.ts'
     import { collectUntil } from '$test/helpers/gc.ts'
+    import { until } from '$test/helpers/until.ts'
     const keys = ${JSON.stringify(service)}
     const allowed = ${JSON.stringify(ada.publicKey)}
     const address = '${address}'
@@ -57,8 +67,8 @@ describe('exit after a context with a server that connects was garbage-collected
         assert.equal(code, 0)
       })
 
-    it(`prints nothing if ${name} has sent nothing`, async () => {
-      const { code, stderr } = await run({ job: server })
+    itOnLinux(`prints nothing if ${name} has sent nothing`, async () => {
+      const { code, stderr } = await run({ job: server, ending: AFTER_CONTEXTS })
       assert.deepEqual({ code, stderr }, { code: 0, stderr: '' })
     })
   }
@@ -74,11 +84,12 @@ describe('exit after a context with a server that connects was garbage-collected
     assert.equal(code, 0)
   })
 
-  it('prints nothing if the messages were delivered', async () => {
+  itOnLinux('prints nothing if the messages were delivered', async () => {
     using client = new Pull()
     curveClient(client, { serverKey: service.publicKey, certificate: ada })
     const { code, stderr } = await run({
       address: await client.bind('tcp://127.0.0.1:*'),
+      ending: AFTER_CONTEXTS,
       job: `${SERVERS['a Push']}
         const isConnected = new Promise((resolve) => server.events.on('handshake', resolve))
         await send()

@@ -1,21 +1,25 @@
 // Terminates the garbage-collected contexts of the main thread, and accounts for their messages at exit.
+//
+// Such a context has lost its authenticator, so a server that connects could give its messages to any peer. If the
+// program has such a server, exit therefore does not wait for these contexts.
 
-import { monotonicTime } from '../../common/timers.ts'
+import { writeToStderr } from '../../common/stderr.ts'
 import type { Pointer } from '../types.ts'
 import { startTerminating, startTerminatingAtOnce } from './context-end.ts'
-import { hasConnectingServer, reportDiscarded, waitForCollected } from './exit-wait.ts'
+import { hasConnectingServer, waitForCollected } from './exit-wait.ts'
 
 /** A context that a native thread is terminating. */
 interface CollectedContext {
   /** Waits up to `milliseconds`. It must not be called again once it has returned true. */
   readonly hasEnded: (milliseconds: number) => boolean
-  /** The longest linger that the program has chosen; null if exit must not wait for the messages. */
-  readonly linger: number | null
-  readonly collectedAt: number
+  /** The longest linger that the program has chosen; Infinity for -1. */
+  readonly linger: number
 }
 
-/** The time in milliseconds that a context without messages gets to end. The addon can delay a close by 400. */
-const CLOSING_TIME_MS = 500
+/** The time in milliseconds in which a context without messages ends. It is below libzmq's reconnect interval. */
+const CLOSING_TIME_MS = 50
+const DISCARDED_MESSAGE =
+  'czmq: queued messages were discarded, because no peer took them. Their context was garbage-collected, so exit could not wait. Close the context, or keep it in use until exit.\n'
 
 const contexts: CollectedContext[] = []
 
@@ -27,26 +31,16 @@ const contexts: CollectedContext[] = []
 export function terminateCollected(context: Pointer, linger: number): boolean {
   // Checking two for each new one keeps the list short, at a constant cost
   for (const each of contexts.splice(0, 2)) if (!each.hasEnded(0)) contexts.push(each)
-  // The context's authenticator has ended, so a server that connects could give its messages to any peer. Exit
-  // must not wait for that. It waits for all watched servers, so the context's watches have to end, too
-  const mayWait = !hasConnectingServer()
-  const hasEnded = mayWait ? startTerminating(context) : startTerminatingAtOnce(context)
-  if (!hasEnded) return false
-  const chosen = linger < 0 ? Number.POSITIVE_INFINITY : linger
-  contexts.push({ hasEnded, linger: mayWait ? chosen : null, collectedAt: monotonicTime() })
-  return true
+  // Exit waits for all watched servers, so the watches of this context have to end
+  const hasEnded = hasConnectingServer() ? startTerminatingAtOnce(context) : startTerminating(context)
+  if (hasEnded) contexts.push({ hasEnded, linger: linger < 0 ? Number.POSITIVE_INFINITY : linger })
+  return hasEnded !== null
 }
 
 /** Waits at exit for the contexts that still have messages, or reports once that these are discarded. */
 export function waitForCollectedContexts(): void {
   // The longest linger comes first, so when one wait has given up, the remaining limits have passed, too
-  const longestFirst = contexts.splice(0).sort((one, other) => (other.linger ?? -1) - (one.linger ?? -1))
-  for (const each of longestFirst) if (!waitFor(each)) return
-}
-
-function waitFor({ hasEnded, linger, collectedAt }: CollectedContext): boolean {
-  if (linger !== null) return waitForCollected(hasEnded, linger)
-  if (hasEnded(Math.ceil(Math.max(collectedAt + CLOSING_TIME_MS - monotonicTime(), 0)))) return true
-  reportDiscarded()
-  return false
+  const longestFirst = contexts.splice(0).sort((one, other) => other.linger - one.linger)
+  if (!hasConnectingServer()) longestFirst.every(({ hasEnded, linger }) => waitForCollected(hasEnded, linger))
+  else if (longestFirst.some(({ hasEnded }) => !hasEnded(CLOSING_TIME_MS))) writeToStderr(DISCARDED_MESSAGE)
 }

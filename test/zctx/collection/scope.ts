@@ -1,0 +1,135 @@
+import { fail } from 'node:assert/strict'
+import {
+  C,
+  Context,
+  cast,
+  type Pointer,
+  Pull,
+  type Zctx,
+  zauth,
+  zbeacon,
+  zctx,
+  zgossip,
+  zmq,
+  zstr,
+  zthread,
+} from '../../../src/index.ts'
+import { freePort } from '../../helpers/port.ts'
+
+/** Starts to use a context, and returns a function that ends the use. That function must not refer to the handle. */
+type User = (context: Zctx) => (() => void) | Promise<() => void>
+
+/** Creates an object, and leaves it to the garbage collector. */
+type Drop = () => unknown
+
+function pointerOf(context: Zctx): Pointer<'zctx_t'> {
+  return cast<'zctx_t'>(context.pointer)
+}
+
+function createFlag(): Int32Array {
+  return new Int32Array(new SharedArrayBuffer(4))
+}
+
+function raiseLater(flag: Int32Array): () => void {
+  return () => {
+    Atomics.store(flag, 0, 1)
+    Atomics.notify(flag, 0)
+  }
+}
+
+function openSocketOfC(context: Zctx): () => void {
+  const pointer = pointerOf(context)
+  const socket = C.zsocket_new(pointer, zmq.PULL) ?? fail()
+  return () => C.zsocket_destroy(pointer, socket)
+}
+
+function destroyLater(context: Zctx): () => void {
+  return () => zctx.destroy(context)
+}
+
+function addressOf(context: Zctx): Pointer {
+  // The first shadow creates the ZeroMQ context
+  zctx.destroy(zctx.shadow(context))
+  return zctx.underlying(context) ?? fail()
+}
+
+async function announce(): Promise<zbeacon.Zbeacon> {
+  const beacon = zbeacon.new(await freePort('udp'))
+  zbeacon.publish(beacon, 'here')
+  return beacon
+}
+
+function bindNode(): zgossip.Zgossip {
+  const node = zgossip.new()
+  zgossip.bind(node, `inproc://${crypto.randomUUID()}`)
+  return node
+}
+
+export const USERS = {
+  'a thread': (context) => {
+    const flag = createFlag()
+    zthread.fork(
+      context,
+      (flag, _context, pipe) => {
+        Atomics.wait(flag, 0, 0)
+        // This blocks indefinitely if the other end has been garbage-collected
+        zstr.send(pipe, 'done')
+      },
+      flag,
+    )
+    return raiseLater(flag)
+  },
+  'a thread of C whose pipe is closed': (context) => {
+    const pointer = pointerOf(context)
+    const flag = createFlag()
+    const pipe = C.zthread_fork(pointer, (flag) => void Atomics.wait(flag, 0, 0), flag)
+    C.zsocket_destroy(pointer, pipe ?? fail())
+    return raiseLater(flag)
+  },
+  'a socket of C': openSocketOfC,
+  'a socket of C with an authenticator': (context) => {
+    zauth.new(context)
+    return openSocketOfC(context)
+  },
+  'a shadow of C': (context) => {
+    const pointer = pointerOf(context)
+    const shadow = C.zctx_shadow(pointer)
+    return () => C.zctx_destroy([shadow])
+  },
+  'a proxy of C': (context) => {
+    const pointer = pointerOf(context)
+    const open = (type: number) => C.zsocket_new(pointer, type) ?? fail()
+    const proxy = C.zproxy_new(pointer, open(zmq.PULL), open(zmq.PUSH))
+    return () => C.zproxy_destroy([proxy])
+  },
+  'a beacon of C': async (context) => {
+    const pointer = pointerOf(context)
+    const beacon = C.zbeacon_new(pointer, await freePort('udp')) ?? fail()
+    return () => C.zbeacon_destroy([beacon])
+  },
+  'a result of shadowZmqCtx': (context) => destroyLater(zctx.shadowZmqCtx(addressOf(context))),
+} satisfies Record<string, User>
+
+export const DROPS = {
+  'a context whose address was taken': () => zctx.underlying(new Context().handle),
+  'a bound zgossip': bindNode,
+  'an announcing zbeacon': announce,
+  'idle objects': async () => {
+    await new Pull({ context: new Context() }).bind('tcp://127.0.0.1:*')
+    zgossip.publish(zgossip.new(), 'key', 'value')
+    zgossip.destroy(bindNode())
+    C.zauth_new(pointerOf(zctx.new()))
+    C.zctx_underlying(pointerOf(new Context().handle))
+    const destroyed = zctx.new()
+    addressOf(destroyed)
+    zctx.destroy(destroyed)
+  },
+  'idle beacons': async () => {
+    zbeacon.new(await freePort('udp'))
+    zbeacon.silence(await announce())
+    zbeacon.destroy(await announce())
+  },
+} satisfies Record<string, Drop>
+
+export type UserName = keyof typeof USERS
+export type DropName = keyof typeof DROPS

@@ -103,6 +103,15 @@ describe('compatibility with zeromq.js', () => {
     })
   })
 
+  it('events first accessed in a later event loop iteration include no earlier event', async () => {
+    using server = new Pull()
+    await server.bind('tcp://127.0.0.1:*')
+    await new Promise(setImmediate)
+    const { events } = server
+    const address = await server.bind('tcp://127.0.0.1:*')
+    assert.deepEqual(await events.receive(), { type: 'bind', address })
+  })
+
   describe('callbacks run in the async context of their caller', () => {
     const store = new AsyncLocalStorage<string>()
 

@@ -68,6 +68,22 @@ describe('unread events of a socket', () => {
       await report()`)
     assert.deepEqual(output, ['11997'])
   })
+
+  it('cause a warning for a rejection, if the reader has stopped after one event', async () => {
+    const output = await outputOf(`const { Authenticator, Push } = await import('$src/index.ts')
+      const { until } = await import('$test/helpers/until.ts')
+      new Authenticator({ plain: new Map([['ada', 'secret']]) })
+      const server = new Push({ plainServer: true, zapDomain: 'shop' })
+      Object.assign(socket, { plainUsername: 'ada', plainPassword: 'wrong' })
+      socket.connect(await server.bind('tcp://127.0.0.1:*'))
+      await events.receive()
+      let hasWarned = false
+      process.once('warning', () => (hasWarned = true))
+      await until(() => (pass(2), hasWarned))
+      server.close()
+      socket.close()`)
+    assert.deepEqual(output, ['CZMQ_REJECTED'])
+  })
 })
 
 describe('a long-lived signal', () => {

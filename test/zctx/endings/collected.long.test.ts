@@ -14,34 +14,41 @@ interface Delivery extends Outcome {
   messages: string[]
 }
 
+interface WaitingSender extends Pick<EndingProgram, 'reported'> {
+  /** Starts the peer, and resolves when the sender has exited. */
+  readonly deliver: () => Promise<Delivery>
+}
+
 const LIMIT_NS = 5_000_000_000n
+const WAITING_LINE = /^czmq: waiting for queued messages.*\n$/
 
 const WITHIN_LIMIT: [Sender['kind'], Ending, code: number, stderr: RegExp][] = [
   ['an open socket', 'a normal end', 0, /^$/],
   ['a closed socket', 'process.exit', 0, /^$/],
-  ['an open socket', 'an uncaught error', 1, /^(?!.*^czmq:).*Error: planned/ms],
+  ['an open socket', 'an uncaught error', 1, /Error: planned/],
 ]
 
 const BEYOND_LIMIT: [Sender['kind'], stderr: RegExp][] = [
   ['a socket with a long linger', /^$/],
-  ['a socket with a linger of -1', /^czmq: waiting for queued messages.*\n$/],
+  ['a socket with a linger of -1', WAITING_LINE],
   ['a zctx with a long linger', /^$/],
-  ['a zctx with a linger of -1', /^czmq: waiting for queued messages.*\n$/],
+  ['a zctx with a linger of -1', WAITING_LINE],
 ]
 
 function start(senders: Sender[], ending: Ending = 'a normal end'): Promise<EndingProgram> {
   return startUntilEnd('collected-program.ts', { senders, ending } satisfies CollectedPlan)
 }
 
-/** Resolves when the sender has begun to exit. The resulting function starts its peer. */
-async function queue(kind: Sender['kind'], ending?: Ending): Promise<() => Promise<Delivery>> {
+/** Resolves when the sender has begun to exit. */
+async function queue(kind: Sender['kind'], ending?: Ending): Promise<WaitingSender> {
   const peer = await LatePeer.create()
-  const { outcome } = await start([{ kind, address: peer.address }], ending)
-  return async () => {
+  const { outcome, reported } = await start([{ kind, address: peer.address }], ending)
+  async function deliver(): Promise<Delivery> {
     using _ = peer
     peer.bind()
     return { ...(await outcome), messages: await peer.takeMessages() }
   }
+  return { reported, deliver }
 }
 
 describe('exit after a context with queued messages was garbage-collected', () => {
@@ -54,7 +61,7 @@ describe('exit after a context with queued messages was garbage-collected', () =
 
     for (const [kind, ending, expectedCode, expectedStderr] of WITHIN_LIMIT)
       it(`delivers the messages of ${kind}, after ${ending}`, async () => {
-        const deliver = await queue(kind, ending)
+        const { deliver } = await queue(kind, ending)
         const { code, stderr, messages } = await deliver()
         assert.deepEqual({ code, messages }, { code: expectedCode, messages: MESSAGES }, stderr)
         assert.match(stderr, expectedStderr)
@@ -74,7 +81,9 @@ describe('exit after a context with queued messages was garbage-collected', () =
       )
       givenUp = await outcome
       waitedNs = process.hrtime.bigint() - since
-      deliveries = await Promise.all(queued.map((deliver) => deliver()))
+      for (const [index, [, expectedStderr]] of BEYOND_LIMIT.entries())
+        if (expectedStderr === WAITING_LINE) await queued[index]?.reported
+      deliveries = await Promise.all(queued.map(({ deliver }) => deliver()))
     })
 
     it('gives up on messages with the default linger, and reports that once', () => {

@@ -96,6 +96,20 @@ export const USERS = {
     const shadow = C.zctx_shadow(pointer)
     return () => C.zctx_destroy([shadow])
   },
+  'a shadow that C makes from the address': (context) => {
+    zctx.destroy(zctx.shadow(context))
+    const shadow = C.zctx_shadow_zmq_ctx(C.zctx_underlying(pointerOf(context)) ?? fail())
+    return () => C.zctx_destroy([shadow])
+  },
+  'a monitor of C': (context) => {
+    zctx.destroy(zctx.shadow(context))
+    const socket = C.zmq_socket(C.zctx_underlying(pointerOf(context)) ?? fail(), zmq.PULL) ?? fail()
+    const monitor = C.zmonitor_new(pointerOf(context), socket, zmq.EVENT_ACCEPTED) ?? fail()
+    return () => {
+      C.zmonitor_destroy([monitor])
+      C.zmq_close(socket)
+    }
+  },
   'a proxy of C': (context) => {
     const pointer = pointerOf(context)
     const open = (type: number) => C.zsocket_new(pointer, type) ?? fail()

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import { curveClient, curveKeyPair, Pull } from '../../src/index.ts'
-import { absentPeer } from '../helpers/absent.ts'
-import { type Outcome, runCode } from '../helpers/child.ts'
-import { itOnLinux } from '../helpers/linux.ts'
+import { curveClient, curveKeyPair, Pull } from '../../../src/index.ts'
+import { absentPeer } from '../../helpers/absent.ts'
+import { type Outcome, runCode } from '../../helpers/child.ts'
+import { itOnLinux } from '../../helpers/linux.ts'
 
 const DISCARDED =
   /^czmq: queued messages were discarded, .* Close the context, or keep it in use until exit\.\n$/

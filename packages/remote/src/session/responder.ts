@@ -136,7 +136,9 @@ export class Responder {
     const hasReferences = sent.ids.length > 0
     if (typeof value === 'object' && value !== null && acceptsPipelinedCalls(value, served.header))
       this.#storeResultObject(id, { value, scope })
-    if (keep || (hasReferences && canStore(frames))) this.#replies.store(id, frames, hasReferences)
+    // The service may begin to read an upload after the reply, and a second run would then miss items
+    if (keep || ((hasReferences || served.hasUpload) && canStore(frames)))
+      this.#replies.store(id, frames, hasReferences)
     this.#send(frames)
     served.succeed(sent)
   }

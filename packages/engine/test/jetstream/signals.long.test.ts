@@ -43,6 +43,25 @@ describeNats('the signals of a JetStreamQueue', function (nats) {
     await Promise.all([rejects(queue.submit(same, [1], { id: 'c' }), /The queue was closed/), queue.close()])
   })
 
+  /** Options whose `signal` is a getter of their prototype. */
+  class Stoppable extends AbortController {
+    readonly id = 'a'
+  }
+  const readers: Record<string, (queue: JetStreamQueue, options: Stoppable) => Promise<unknown>> = {
+    results: (queue, options) => queue.results('a', options).toArray(),
+    map: (queue, options) => queue.map(same, [1], options).toArray(),
+    starmap: (queue, options) => queue.starmap(same, [[1]], options).toArray(),
+  }
+  for (const [name, read] of Object.entries(readers))
+    it(`stop ${name} even if the options inherit the signal`, async () => {
+      await using queue = await nats().open()
+      if (name === 'results') await queue.submit(same, [1], { id: 'a' })
+      const options = new Stoppable()
+      const reading = read(queue, options)
+      options.abort()
+      await rejects(reading, { name: 'AbortError' })
+    })
+
   it('still abort the writes that outlast a failed submission', async () => {
     const options = nats().createQueueOptions()
     await using queue = await JetStreamQueue.open(options)

@@ -1,4 +1,4 @@
-import { deepEqual, rejects } from 'node:assert/strict'
+import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { python } from '../../src/index.ts'
 import { describeEngines } from '../started.ts'
 
@@ -51,6 +51,24 @@ const readState = python<() => unknown[]>(`
   import os, sys
   def read_state(): return [os.getpid(), getattr(sys, 'cleaned', None), sys.gettrace()]`)
 
+/** Sets or removes a trace function, as a debugger does. Returns whether the last one that it set was still there. */
+const setTrace = python<(isOn: boolean) => boolean>(`
+  import functools, sys
+  def set_trace(is_on):
+      was_kept = sys.gettrace() is getattr(sys, 'debugger', False)
+      # Python removes a trace function that is interrupted, which cannot happen to this one in C
+      sys.debugger = functools.partial(sys.audit, 'debugger') if is_on else None
+      sys.settrace(sys.debugger)
+      return was_kept`)
+
+/** Is interrupted between two steps of asyncio, while it waits. */
+const idle = python<() => void>(`
+  import asyncio
+  from czmq_engine import task
+  async def idle():
+      asyncio.get_running_loop().call_soon(task().report, 0)
+      await asyncio.wait_for(asyncio.Future(), 1000)`)
+
 describeEngines('a Python task that uses wait_for', { language: 'python', count: 1 }, (engines) => {
   for (const name of ['loop', 'always_ready', 'gather', 'nested', 'generator', 'own_loop'])
     it(`is stopped, cleans up and keeps its engine: ${name}`, async () => {
@@ -61,4 +79,12 @@ describeEngines('a Python task that uses wait_for', { language: 'python', count:
       await rejects(running, { name: 'AbortError' })
       deepEqual(await engines().run(readState), [pid, name, null])
     })
+
+  it("keeps a debugger's trace function when it is stopped", async () => {
+    await engines().run(setTrace, true)
+    const stop = new AbortController()
+    const view = engines().with({ signal: stop.signal, report: () => stop.abort() })
+    await rejects(view.run(idle), { name: 'AbortError' })
+    equal(await engines().run(setTrace, false), true)
+  })
 })

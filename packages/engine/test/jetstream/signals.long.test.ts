@@ -45,7 +45,9 @@ describeNats('the signals of a JetStreamQueue', function (nats) {
 
   /** Options whose `signal` is a getter of their prototype. */
   class Stoppable extends AbortController {
-    readonly id = 'a'
+    get id(): string {
+      return 'a'
+    }
   }
   const readers: Record<string, (queue: JetStreamQueue, options: Stoppable) => Promise<unknown>> = {
     results: (queue, options) => queue.results('a', options).toArray(),

@@ -17,6 +17,8 @@ export interface PasswordOptions {
   hostKey?: string
   /** The PATH of the server's shell; this process's by default. */
   programs?: string
+  /** Called when a client asks for a session, before the server accepts it. */
+  beforeSession?(): void
   /** Handles the requests of a session, instead of the shell. */
   serve?(session: EventEmitter): void
 }
@@ -30,6 +32,8 @@ export interface PasswordServer {
   readonly forwarded: readonly string[]
   /** Ends all connections. */
   drop(): void
+  /** Ends all connections after the data that has been sent, as a host that hangs up does. */
+  hangUp(): void
   /** Resolves when all current clients have disconnected. */
   left(): Promise<void>
   stop(): Promise<void>
@@ -74,7 +78,11 @@ export async function startPasswordServer(options: PasswordOptions = {}): Promis
       forwarded.push(`${destIP}:${destPort}`)
       forward(accept(), destPort)
     })
-    connection.on('session', (accept: () => EventEmitter) => (options.serve ?? serve)(accept(), programs))
+    connection.on('session', (accept: () => EventEmitter) => {
+      options.beforeSession?.()
+      const serveSession = options.serve ?? serve
+      serveSession(accept(), programs)
+    })
   })
   // Accept the sockets here, because those of ssh2's own server cannot be closed from outside
   const server = createServer({ noDelay: true }, (socket) => {
@@ -91,6 +99,9 @@ export async function startPasswordServer(options: PasswordOptions = {}): Promis
     forwarded,
     drop: () => {
       for (const socket of sockets) socket.destroy()
+    },
+    hangUp: () => {
+      for (const socket of sockets) socket.end()
     },
     left: async () => {
       // Not `once`, which rejects if the shell writes to a disconnected client

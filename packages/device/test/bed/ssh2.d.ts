@@ -15,6 +15,7 @@ declare module 'ssh2' {
   export interface Channel extends Duplex {
     readonly stderr: Duplex
     exit(status: number): void
+    eof(): void
   }
   class Server {
     constructor(options: { hostKeys: string[]; banner?: string }, client: (connection: EventEmitter) => void)

@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { createServer, type Socket } from 'node:net'
+import type { Duplex } from 'node:stream'
 import { setTimeout } from 'node:timers/promises'
 import { type Device, type DeviceOptions, device, type Place } from '../../src/index.ts'
 
@@ -45,7 +46,7 @@ export async function withScript<T>(
   const sockets = new Set<Socket>()
   const server = createServer({ noDelay: true }, (socket) => {
     sockets.add(socket.on('error', () => {}))
-    serve(socket, script, typed).catch(() => socket.destroy())
+    serveScript(socket, script, typed).catch(() => socket.destroy())
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   const address = server.address()
@@ -66,7 +67,8 @@ export async function withScript<T>(
   }
 }
 
-async function serve(socket: Socket, script: Script, typed: string[]): Promise<void> {
+/** Runs a script on one connection. Rejects when the client leaves. */
+export async function serveScript(socket: Duplex, script: Script, typed: string[] = []): Promise<void> {
   const keys = readKeys(socket)
   const { greet, reply = () => undefined, echo = (line) => console.write(`${line}\r\n`) } = script
   const console: Console = {
@@ -100,7 +102,7 @@ async function serve(socket: Socket, script: Script, typed: string[]): Promise<v
   }
 }
 
-async function* readKeys(socket: Socket): AsyncGenerator<string, undefined> {
+async function* readKeys(socket: Duplex): AsyncGenerator<string, undefined> {
   for await (const bytes of socket) yield* (bytes as Buffer).toString('latin1').replaceAll('\0', '')
 }
 

@@ -156,9 +156,11 @@ describeNeeding(['ssh'], 'exec() with shell: false', () => {
           ? connect(placeOf(gate), placeOf(server))
           : connect(placeOf(server, { sshConfig, secrets: { 'ada@127.0.0.1': secret('lovelace') } }))
       deepEqual(await captureWarnings(() => host.exec('stay', BARE)), [])
-      // ssh logs no number if it fails to send its own disconnect message, because its proxy has already exited
-      const reports = await captureWarnings(() => readLate(host, server).call).catch(String)
-      match(String(reports), /dropped \d+ bytes|end may be missing/)
+      // The report depends on when ssh first writes to its proxy, which has exited. And the jump host
+      // disconnects before ssh does, so the reader may be in time
+      const { counts, call } = readLate(host, server)
+      const reports = await captureWarnings(() => call).catch(String)
+      if (counts.received < LONG_BYTES) match(String(reports), /^ConnectionLost|end may be missing/)
       deepEqual(gate.forwarded, [`127.0.0.1:${server.port}`])
     })
 

@@ -94,14 +94,15 @@ function checkCut(
 
 async function cutAtEachLine(change: Change, way: Way): Promise<void> {
   const failures: string[] = []
-  for (const [index, line] of (await listLines(change, way)).entries()) {
-    const cut = (moment: Moment) =>
+  const lines = await listLines(change, way)
+  const cutAt = (line: string, index: number) =>
+    MOMENTS.map((moment) =>
       checkCut(change, way, { index, moment }).catch((error: unknown) =>
         failures.push(`line ${index + 1}, "${line}", after its ${moment}: ${error}`),
-      )
-    // A prompt that is directly followed by the end counts as an unclear reply, which causes a warning
-    await captureWarnings(() => Promise.all(MOMENTS.map(cut)))
-  }
+      ),
+    )
+  // A prompt that is directly followed by the end counts as an unclear reply, which causes a warning
+  await captureWarnings(() => Promise.all(lines.flatMap(cutAt)))
   deepEqual(failures, [])
 }
 

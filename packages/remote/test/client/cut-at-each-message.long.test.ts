@@ -113,6 +113,10 @@ describe('a conversation of which one message', () => {
     daemon.provide('com.foo.it', methods, { methods: { put: idempotent, putLater: idempotent } })
     const perSession = { instance: 'session', methods: { write: {} } } as const
     daemon.provide('com.foo.slow', Log, { ...perSession, create: () => methods.lock().then(() => new Log()) })
+    daemon.provide('com.foo.late', Log, {
+      ...perSession,
+      create: () => service.gate.promise.then(() => new Log()),
+    })
     daemon.provide('com.foo.held', Log, perSession)
     daemon.use((each, next) => (each.interface === 'com.foo.held' ? service.gate.promise.then(next) : next()))
     const line = also(new CountingLine(daemon.address))
@@ -151,7 +155,7 @@ describe('a conversation of which one message', () => {
     'a one-way call tracks': ({ proxy }) => oneway(proxy).lock(),
     'a generator tracks': ({ proxy }) => collect(proxy.lockInGenerator()),
     'a factory tracks and creates': ({ log }) => log('com.foo.slow').write(),
-    'a factory tracks and creates for a one-way call': ({ log }) => oneway(log('com.foo.slow')).write(),
+    'a factory creates for a one-way call': ({ log }) => oneway(log('com.foo.late')).write(),
     'a call creates after waiting in a hook': ({ log }) => oneway(log('com.foo.held')).write(),
   }
 

@@ -31,6 +31,7 @@ export interface ResultObject {
 }
 
 const MAX_RESULT_OBJECTS = 20_000
+const MAX_RECEIPT_BYTES = 1024
 
 /** Sends the responses to the peer's calls, and keeps them until they have arrived. */
 export class Responder {
@@ -136,8 +137,9 @@ export class Responder {
     const hasReferences = sent.ids.length > 0
     if (typeof value === 'object' && value !== null && acceptsPipelinedCalls(value, served.header))
       this.#storeResultObject(id, { value, scope })
-    // The service may begin to read an upload after the reply, and a second run would then miss items
-    if (keep || ((hasReferences || served.hasUpload) && canStore(frames)))
+    // The service may begin to read an upload after the reply, and a second run would then miss items. Such a
+    // reply is a short receipt. Storing larger ones would evict the replies of other calls after an outage
+    if (keep || (hasReferences ? canStore(frames) : served.hasUpload && canStore(frames, MAX_RECEIPT_BYTES)))
       this.#replies.store(id, frames, hasReferences)
     this.#send(frames)
     served.succeed(sent)

@@ -81,8 +81,8 @@ export class ResponseCache {
 }
 
 /** Whether a reply is small enough to be kept. */
-export function canStore(frames: readonly Frame[]): boolean {
-  return countBytes(frames) <= MAX_REPLY_BYTES
+export function canStore(frames: readonly Frame[], maxBytes: number = MAX_REPLY_BYTES): boolean {
+  return countBytes(frames) <= maxBytes
 }
 
 function countBytes(frames: readonly Frame[]): number {

@@ -186,7 +186,7 @@ describeNeeding(['ssh'], 'exec() with shell: false', () => {
         const usual = await failureOf(connect(...route).exec('true'))
         // ssh's note about a new host key can be part of the message
         rmSync(join(folder(), 'known_hosts'), { force: true })
-        const bare = await failureOf(connect(...route).exec('first line\nsecond line', BARE))
+        const bare = await failureOf(connect(...route).exec('first line\ndebug ip ospf\nlast line', BARE))
         equal(bare.name, usual.name)
         equal(causeOf(bare), causeOf(usual))
         doesNotMatch(inspect(bare, { depth: 9 }), DEBUG_OUTPUT)

@@ -35,7 +35,7 @@ export class OrphanedCallback {
     if (this.#callIds.push(id) > MAX_CALL_IDS) this.#callIds.shift()
   }
 
-  /** Notes that the peer has released references. They are assumed to be those of the failed calls. */
+  /** Notes that the peer has released references. They are assumed to belong to the failed calls. */
   release(count: number): void {
     this.#count = Math.max(0, this.#count - count)
   }

@@ -13,7 +13,9 @@ describe('a telnet login survives a pause', () =>
   itConcurrently<{ banner?: string; welcome?: string }>(
     {
       'in the frame of a banner': { banner: '##########|######\n# Staff only   #|\n################\n' },
-      'after a word of a banner that ends like a prompt': { banner: 'Ask <noc@example.org>| for help\n' },
+      'after a word of a banner that ends like a prompt': {
+        banner: 'Ask <noc@example.org>| or <ops@example.org>|\n or <it@example.org>|.\n',
+      },
       'after "Last login:"': { welcome: 'Last login: |Mon Jan  4 09:00:00 on ttyS0\n' },
       'after "Last failed login:"': { welcome: 'Last failed login:| Mon Jan  4 09:00:00 on ttyS0\n' },
       'after "Last unsuccessful login:"': { welcome: 'Last unsuccessful login: |Mon Jan  4 09:00:00\n' },

@@ -1,7 +1,18 @@
 import assert from 'node:assert/strict'
 import { C, type Pointer, type Zgossip, zgossip, zmq, zpoller, zsock, zstr } from '../../src/index.ts'
+import { runCode } from '../helpers/child.ts'
+import { preload } from '../helpers/preload.ts'
 import { Random } from '../helpers/random.ts'
 import { chooseRounds } from '../helpers/rounds.ts'
+
+/** Delays each wake-up of libzmq's threads, as on a busy machine. Node waits with a different function. */
+const SLOW_THREADS = `
+  #include <sys/epoll.h>
+  #include <unistd.h>
+  int epoll_wait(int poller, struct epoll_event *events, int size, int timeout) {
+    usleep(2000);
+    return epoll_pwait(poller, events, size, timeout, NULL);
+  }`
 
 /** Tests with CZMQ's own nodes, and with peers that violate the protocol. */
 describe('a zgossip node', () => {
@@ -101,6 +112,29 @@ describe('a zgossip node', () => {
     assert.ok(zgossip.status(node) > 1, 'some of it was valid')
     zsock.destroy(client)
     zsock.destroy(server)
+  })
+
+  it('lets the process exit if it is destroyed while clients with queued messages disconnect', async function () {
+    const program = `
+      import { zgossip, zmq, zsock } from '$src/index.ts'
+      for (let round = 0; round < 10; round++) {
+        const node = zgossip.new()
+        const address = 'ipc://@czmq-gossip-' + process.pid + '-' + round
+        zgossip.bind(node, address)
+        zgossip.publish(node, 'key', 'first')
+        const clients = Array.from({ length: 100 }, () => zsock.new(zmq.DEALER))
+        for (const client of clients) {
+          zsock.setRcvhwm(client, 1)
+          zsock.connect(client, address)
+          zsock.send(client, 'b', Buffer.from('aaa00101', 'hex'))
+        }
+        for (const client of clients) zsock.recv(client, 'b')
+        for (let index = 0; index < 10; index++) zgossip.publish(node, 'key', String(index).repeat(60_000))
+        for (const client of clients) zsock.destroy(client)
+        zgossip.destroy(node)
+      }`
+    const { code, stderr } = await runCode(program, { env: preload(this, SLOW_THREADS) })
+    assert.deepEqual({ code, stderr }, { code: 0, stderr: '' })
   })
 })
 

@@ -41,6 +41,9 @@ export function setOption(socket: Pointer, option: number, value: Uint8Array): v
 
 /** Binds a socket and returns its port; 0 for transports without ports. */
 export function bindTo(socket: Pointer, address: string): number {
+  // The listener copies the linger now. With the default, an unpatched libzmq can wait forever for a peer that
+  // disconnects while the socket closes, although the socket is closed with a linger of 0
+  setOption(socket, zmq.LINGER, encodeInt32(0))
   const port = withIpv6(socket, address, () => {
     const result = C.zsocket_bind(socket, '%s', address)
     if (result === -1) throw new AgentFailure(lastErrno(), 'zsocket_bind', address)

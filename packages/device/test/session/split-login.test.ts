@@ -16,6 +16,9 @@ describe('a telnet login survives a pause', () =>
       'after a word of a banner that ends like a prompt': {
         banner: 'Ask <noc@example.org>| or <ops@example.org>|\n or <it@example.org>|.\n',
       },
+      'after the space behind such a word': {
+        banner: 'Ask <noc@example.org> |or <ops@example.org> |or <it@example.org> |for an account.\n',
+      },
       'after "Last login:"': { welcome: 'Last login: |Mon Jan  4 09:00:00 on ttyS0\n' },
       'after "Last failed login:"': { welcome: 'Last failed login:| Mon Jan  4 09:00:00 on ttyS0\n' },
       'after "Last unsuccessful login:"': { welcome: 'Last unsuccessful login: |Mon Jan  4 09:00:00\n' },

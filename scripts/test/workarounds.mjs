@@ -3,7 +3,10 @@
 import { readFileSync } from 'node:fs'
 import { listTestFiles } from './files.mjs'
 
-/** Tests that reach a workaround for an unpatched libzmq without asking which library is loaded. */
+/**
+ * Tests that reach a workaround for an unpatched libzmq without asking which library is loaded.
+ * test/sockets/exit.long.test.ts does, too, but it takes longer than all others, so only `.ci/run --full` repeats it.
+ */
 const WORKAROUND_TESTS = [
   'packages/remote/test/transport/heartbeat.long.test.ts',
   'packages/remote/test/transport/host-names.long.test.ts',
@@ -12,7 +15,6 @@ const WORKAROUND_TESTS = [
   'test/sockets/adversity.long.test.ts',
   'test/sockets/closing-order.long.test.ts',
   'test/sockets/differential/many.long.test.ts',
-  'test/sockets/exit.long.test.ts',
   'test/sockets/failed-exit.long.test.ts',
 ]
 

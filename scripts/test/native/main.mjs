@@ -3,7 +3,8 @@
 // tests in test/native also load it with Apple's rules for overlapping copies.
 //
 // --brief skips the long tests. The binary is built first, which needs Debian; --built uses the existing one
-// in packages/native-TARGET. The last line on stdout is "N passed, N failed".
+// in packages/native-TARGET. `--part namespaces` runs only the namespaces' tests that do not depend on drafts or
+// patches, and `--part sockets` runs all others. The last line on stdout is "N passed, N failed".
 
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -15,7 +16,7 @@ import { listTestFiles } from '../files.mjs'
 import { runInGroups } from '../mocha.mjs'
 import { formatSummary, showFailures } from '../output.mjs'
 import { omitExtraCertificates } from '../processes.mjs'
-import { NATIVE_SUITE, skipOptions } from './suite.mjs'
+import { findPart, NATIVE_SUITE, skipOptions } from './suite.mjs'
 
 const result = await main().catch((error) => {
   console.error(`test:native: ${error instanceof Error ? error.message : error}`)
@@ -25,7 +26,9 @@ console.log(formatSummary(result))
 process.exitCode = result.failed === 0 ? 0 : 1
 
 async function main() {
-  const { values } = parseArgs({ options: { brief: { type: 'boolean' }, built: { type: 'string' } } })
+  const { values } = parseArgs({
+    options: { brief: { type: 'boolean' }, built: { type: 'string' }, part: { type: 'string' } },
+  })
   useNativePackage(values.built)
   omitExtraCertificates()
   const files = listTestFiles(values.brief ? 'quick' : 'all').filter(
@@ -33,7 +36,8 @@ async function main() {
       NATIVE_SUITE.test(file) ||
       (process.platform === 'linux' && /^test\/system\/(attacks|fuzz)\//.test(file)),
   )
-  const counts = await runInGroups(files, skipOptions)
+  const chosen = files.filter((file) => values.part === undefined || findPart(file) === values.part)
+  const counts = await runInGroups(chosen, skipOptions)
   showFailures(counts)
   return counts
 }

@@ -281,8 +281,10 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       const task = engine.send(KIND.CALL, ['execute', code, null])
       await engine.waitForReply(task)
       const start = engine.messages.findIndex((message) => message.task === task)
+      // The engine periodically reports its memory use, so such a report can follow any reply
+      const messages = engine.messages.slice(start).filter(({ kind }) => kind !== KIND.STATUS)
       assert.deepEqual(
-        engine.messages.slice(start).map(({ kind, value }) => [kind, value]),
+        messages.map(({ kind, value }) => [kind, value]),
         [
           [KIND.OUTPUT, ['stdout', 'a 1\n']],
           [KIND.OUTPUT, ['stdout', 'two\nlines\n']],

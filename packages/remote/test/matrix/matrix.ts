@@ -82,8 +82,13 @@ async function makeCall(setup: Setup): Promise<void> {
 
 async function checkSignals(cell: Cell): Promise<void> {
   const { ending, payload, signals } = cell
+  // A stall that makes the call time out before its pause can also make its callback time out. The method
+  // then ends before the cancellation arrives, and `runCell` runs the cell again
+  const hasEndedEarly = (): boolean => ending.timesOut === true && !cell.isMidway && cell.inUse.size === 0
   if (ending.aborts && !payload.isOneway)
-    await until(() => signals.every((each) => each.aborted), { description: "the method's signal" })
+    await until(() => signals.every((each) => each.aborted) || hasEndedEarly(), {
+      description: "the method's signal",
+    })
   else if (ending.outcome === SUCCESS && !ending.hasSpare)
     cell.expect(!signals.some((each) => each.aborted), "the method's signal is aborted")
 }

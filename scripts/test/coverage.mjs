@@ -17,6 +17,8 @@ const REPORT_FOLDER = join(ROOT, 'coverage')
 const COUNTS_FOLDER = join(REPORT_FOLDER, 'tmp')
 /** Matches the counts of a source file. */
 const SOURCE_COUNTS = /"url":"file:[^"]*\/src\/[^"]*\.ts"/
+/** Matches the counts of a process in which loader.mjs has replaced each source file with a bundle. */
+const LOADER_COUNTS = /"url":"file:[^"]*\/scripts\/test\/loader\.mjs"/
 
 process.exitCode = main(process.argv.slice(2))
 
@@ -46,7 +48,8 @@ function removeCountsOfBundles() {
   if (!existsSync(COUNTS_FOLDER)) return
   for (const name of readdirSync(COUNTS_FOLDER)) {
     const file = join(COUNTS_FOLDER, name)
-    if (!SOURCE_COUNTS.test(readFileSync(file, 'latin1'))) rmSync(file)
+    const counts = readFileSync(file, 'latin1')
+    if (!SOURCE_COUNTS.test(counts) || LOADER_COUNTS.test(counts)) rmSync(file)
   }
 }
 

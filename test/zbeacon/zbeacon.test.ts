@@ -324,14 +324,16 @@ describeNetwork('zbeacon in a network', () => {
   })
 
   it('throws EACCES on a privileged port', async () => {
-    const { stdout, stderr } = await runCode(`
+    const program = `
       import { Beacon, zbeacon } from '$src/index.ts'
       zbeacon.destroy(zbeacon.new(${PORT}))
       process.setgid(65534)
       process.setuid(65534)
       for (const make of [() => zbeacon.new(100), () => new Beacon({ port: 100 })]) {
         try { make() } catch (error) { console.log(error.name, error.code) }
-      }`)
+      }`
+    // Without root, the child could not write its coverage
+    const { stdout, stderr } = await runCode(program, { env: { NODE_V8_COVERAGE: '' } })
     assert.deepEqual({ stdout, stderr }, { stdout: 'CzmqError EACCES\nCzmqError EACCES\n', stderr: '' })
   })
 

@@ -5,7 +5,14 @@ import type { ConsumerConfig, ConsumerInfo, StreamConfig, StreamInfo } from '@na
 import type { Connection } from './connection.ts'
 import type { QueueNames } from './names.ts'
 import { DEFAULTS, type QueueOptions } from './options.ts'
-import { describeTemporary, ERROR_CODES, getErrorCode, isNotFound, Unavailable } from './server-errors.ts'
+import {
+  describeTemporary,
+  ERROR_CODES,
+  getErrorCode,
+  isForbidden,
+  isNotFound,
+  Unavailable,
+} from './server-errors.ts'
 import { dropsOldMessages, FIXED_VERSION } from './task-room.ts'
 
 /**
@@ -34,6 +41,7 @@ export class QueueStreams {
   #keep: number | null = null
   #needsResults = false
   #hasWarnedOfDrops = false
+  #isConsumerChecked = false
   #restoring: Promise<void> | null = null
 
   constructor(connection: Connection, names: QueueNames, options: QueueOptions) {
@@ -51,6 +59,14 @@ export class QueueStreams {
   get replicas(): number {
     const tasks = this.#known.get(this.#names.taskStream)
     return this.#options.replicas ?? tasks?.config.num_replicas ?? DEFAULTS.replicas
+  }
+
+  /**
+   * Whether a task may be stored without waiting for `restore`. New tasks would hide that the consumer is ahead of
+   * the stream (see `prepareTasks`), and must not overtake those that are waiting.
+   */
+  get acceptsTasks(): boolean {
+    return this.#isConsumerChecked && this.#restoring === null
   }
 
   /** Whether the server may remove an old task to make room for a new one. */
@@ -73,25 +89,65 @@ export class QueueStreams {
     return this.#connection.callApi(`CONSUMER.INFO.${this.#names.taskStream}.${this.#names.consumer}`)
   }
 
-  /** Creates the task stream and its consumer if they are missing. Existing ones keep their configuration. */
+  /**
+   * Creates the task stream and its consumer if they are missing. Existing ones keep their configuration.
+   *
+   * A crash can make the server lose the end of the stream, and reuse those sequence numbers. nats-server 2.9
+   * and 2.10 then leave the consumer ahead of the stream, where it skips new tasks. Such a consumer is replaced.
+   */
   async prepareTasks(): Promise<void> {
-    const { consumers } = this.#connection.manager
-    const { taskStream, taskSubjects, consumer } = this.#names
-    await this.#prepareStream(taskStream, { subjects: [taskSubjects], retention: 'workqueue' })
-    const { config } = await findOrCreate(
-      () => this.getConsumerInfo(),
-      () =>
-        consumers.add(taskStream, {
-          durable_name: consumer,
-          ack_policy: 'explicit',
-          ack_wait: toNanoseconds(this.ackWaitMs),
-          // Workers count attempts themselves, because not every delivery is an attempt
-          max_deliver: -1,
-          max_ack_pending: -1,
-          max_waiting: 8192,
-        }),
-    )
+    const { taskStream, taskSubjects } = this.#names
+    this.#isConsumerChecked = false
+    const stream = await this.#prepareStream(taskStream, { subjects: [taskSubjects], retention: 'workqueue' })
+    const { config, delivered } = await this.#prepareConsumer()
     this.consumer = config
+    // The consumer may only have received a new task in the meantime, so ask again in the reverse order
+    if (delivered.stream_seq > stream.state.last_seq && (await this.#isConsumerAhead()))
+      await this.#replaceConsumer(config)
+    this.#isConsumerChecked = true
+  }
+
+  #prepareConsumer(config?: ConsumerConfig): Promise<ConsumerInfo> {
+    const { consumers } = this.#connection.manager
+    const { taskStream, consumer } = this.#names
+    const defaults = {
+      durable_name: consumer,
+      ack_policy: 'explicit',
+      ack_wait: toNanoseconds(this.ackWaitMs),
+      // Workers count attempts themselves, because not every delivery is an attempt
+      max_deliver: -1,
+      max_ack_pending: -1,
+      max_waiting: 8192,
+    } as const
+    return findOrCreate(
+      () => this.getConsumerInfo(),
+      () => consumers.add(taskStream, config ?? defaults),
+    )
+  }
+
+  async #isConsumerAhead(): Promise<boolean> {
+    const { delivered } = await this.getConsumerInfo()
+    const { state } = await this.getInfo(this.#names.taskStream)
+    return delivered.stream_seq > state.last_seq
+  }
+
+  /** The stream keeps its tasks. Their records prevent a second run of those that have started (see delivery.ts). */
+  async #replaceConsumer(config: ConsumerConfig): Promise<void> {
+    const { taskStream, consumer } = this.#names
+    const warn = (text: string) =>
+      this.#connection.waits.warn(
+        'CZMQ_ENGINE_QUEUE_LOST_STREAM',
+        `has lost the end of the stream ${taskStream}, as can happen if the server crashes. ${text}`,
+      )
+    try {
+      await this.#connection.callApi(`CONSUMER.DELETE.${taskStream}.${consumer}`)
+    } catch (error) {
+      if (isForbidden(error))
+        return warn(`Delete the consumer ${consumer}, which now skips tasks. This NATS user may not do that`)
+      if (!isNotFound(error)) throw error
+    }
+    warn('Its consumer is created again, so that it does not skip new tasks')
+    await this.#prepareConsumer(config)
   }
 
   /** Ensures that the result stream exists, and keeps results for at least `keep` milliseconds. */

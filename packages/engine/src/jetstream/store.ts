@@ -130,7 +130,8 @@ export class Store {
     const subject = this.names.taskSubject(batch, index)
     const isWanted = () => !signal.aborted && writes?.isWanted !== false
     const options = { headers: this.#expect(0), flow: `submit ${batch}`, bytes: payload.length, isWanted }
-    const write = () => {
+    const write = (): Promise<{ seq: number }> => {
+      if (!this.streams.acceptsTasks) return this.streams.restore().then(write)
       const written = this.connection.requester.request<{ seq: number }>(subject, payload, options)
       if (writes !== undefined) trackWrite(writes, written)
       return written

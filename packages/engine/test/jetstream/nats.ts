@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -76,6 +76,20 @@ export class Nats {
   /** Deletes the data of a server that is not running. */
   wipe(): void {
     rmSync(join(this.#folder, 'store'), { recursive: true, force: true })
+  }
+
+  /**
+   * Copies a stream's messages. Returns a function that puts the copy back and leaves the consumers as they
+   * are, like a crash that loses the later writes. The server must not be running at either time.
+   */
+  saveMessages(stream: string): () => void {
+    const messages = join(this.#folder, 'store/jetstream/$G/streams', stream, 'msgs')
+    const copy = mkdtempSync(join(this.#folder, 'messages-'))
+    cpSync(messages, copy, { recursive: true })
+    return () => {
+      rmSync(messages, { recursive: true })
+      cpSync(copy, messages, { recursive: true })
+    }
   }
 
   async kill(signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {

@@ -30,6 +30,8 @@ const RECREATION_DELAY_MS = 500
 export class QueueStreams {
   /** The consumer's settings, as the server last reported them. */
   consumer: Pick<ConsumerConfig, 'ack_wait' | 'max_batch' | 'max_expires'>
+  /** The sequence number up to which the consumer had finished with all tasks, when it was last checked. */
+  ackFloor = 0
   /** False if the result stream had no size limit when it was last seen, or may not be inspected. */
   mayLimitResults = true
   readonly #connection: Connection
@@ -100,14 +102,13 @@ export class QueueStreams {
     this.#isConsumerChecked = false
     const stream = await this.#prepareStream(taskStream, { subjects: [taskSubjects], retention: 'workqueue' })
     const { config, delivered } = await this.#prepareConsumer()
-    this.consumer = config
     // The consumer may only have received a new task in the meantime, so ask again in the reverse order
     if (delivered.stream_seq > stream.state.last_seq && (await this.#isConsumerAhead()))
       await this.#replaceConsumer(config)
     this.#isConsumerChecked = true
   }
 
-  #prepareConsumer(config?: ConsumerConfig): Promise<ConsumerInfo> {
+  async #prepareConsumer(config?: ConsumerConfig): Promise<ConsumerInfo> {
     const { consumers } = this.#connection.manager
     const { taskStream, consumer } = this.#names
     const defaults = {
@@ -119,10 +120,13 @@ export class QueueStreams {
       max_ack_pending: -1,
       max_waiting: 8192,
     } as const
-    return findOrCreate(
+    const info = await findOrCreate(
       () => this.getConsumerInfo(),
       () => consumers.add(taskStream, config ?? defaults),
     )
+    this.consumer = info.config
+    this.ackFloor = info.ack_floor.stream_seq
+    return info
   }
 
   async #isConsumerAhead(): Promise<boolean> {

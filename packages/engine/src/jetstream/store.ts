@@ -110,8 +110,10 @@ export class Store {
       if (seq !== null) return seq
       const waiting = await this.getTask(batch, index, signal)
       if (waiting === null) continue
-      // Remove the earlier, failed task. It can still be queued if its acknowledgement was delayed or lost
-      if (waiting.seq === failedTask && isFirst) await this.removeTask(waiting.seq, signal)
+      // Remove a task that has ended. A failed task can still be queued if its acknowledgement was delayed or
+      // lost. After a crash, nats-server 2.9 also has acknowledged tasks again, but never delivers them
+      const hasEnded = waiting.seq === failedTask || waiting.seq <= this.streams.ackFloor
+      if (hasEnded && isFirst) await this.removeTask(waiting.seq, signal)
       else if (waiting.data.equals(payload)) {
         if (writes?.isUncertain) writes.ownTask = waiting.seq
         return waiting.seq

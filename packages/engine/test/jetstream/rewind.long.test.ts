@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { type JetStreamManager, jetstreamManager } from '@nats-io/jetstream'
 import { connect } from '@nats-io/transport-node'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import { Engines } from '../../src/index.ts'
 import { collect, range } from '../items.ts'
 import { describeWithNats, Nats } from './nats.ts'
@@ -22,7 +23,7 @@ const ITEMS = range(200)
 
 const twice = (value: number) => 2 * value
 
-describeWithNats('a JetStreamQueue whose server has lost the end of its task stream', function () {
+describeWithNats('a JetStreamQueue whose server has lost its last writes to the task stream', function () {
   this.timeout(120_000)
   const folder = freshFolder()
   const warnings = collectWarnings()
@@ -118,6 +119,22 @@ describeWithNats('a JetStreamQueue whose server has lost the end of its task str
         void worker.serve(engines)
         deepEqual(await queue.results('a').toArray(), ITEMS.map(twice))
       })
+    })
+
+  for (const [kind, items] of Object.entries({ 'the same': ITEMS, other: ITEMS.map(twice) }))
+    it(`runs ${kind} items under the id of an expired batch, whose finished tasks have returned`, async () => {
+      await using queue = await nats.open(FULL)
+      await queue.submit(twice, ITEMS, { id: 'a' })
+      await nats.kill('SIGTERM')
+      const restore = nats.saveMessages(STREAM)
+      await nats.start()
+      void queue.serve(engines)
+      await queue.results('a').toArray()
+      await until(async () => (await getConsumer()).ack_floor.stream_seq === ITEMS.length)
+      await queue.close()
+      await manage(({ streams }) => streams.purge('czmq-jobs-results'))
+      await rewindAndRestart(() => nats.kill('SIGTERM').then(restore))
+      await runBatch('a', items)
     })
 
   it('names the remedy if its user may not delete the consumer', async () => {

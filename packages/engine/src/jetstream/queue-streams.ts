@@ -26,6 +26,7 @@ const CREATION_TOLERANCE_MS = 2000
  * accepts messages, but they cannot be read back.
  */
 const RECREATION_DELAY_MS = 500
+const UNCHECKED = 'its consumer has not been checked'
 
 export class QueueStreams {
   /** The consumer's settings, as the server last reported them. */
@@ -43,7 +44,9 @@ export class QueueStreams {
   #keep: number | null = null
   #needsResults = false
   #hasWarnedOfDrops = false
-  #isConsumerChecked = false
+  #hasWarnedOfSkips = false
+  /** The reason why the consumer might skip new tasks, or null. */
+  #consumerProblem: string | null = UNCHECKED
   #restoring: Promise<void> | null = null
 
   constructor(connection: Connection, names: QueueNames, options: QueueOptions) {
@@ -64,11 +67,11 @@ export class QueueStreams {
   }
 
   /**
-   * Whether a task may be stored without waiting for `restore`. New tasks would hide that the consumer is ahead of
-   * the stream (see `prepareTasks`), and must not overtake those that are waiting.
+   * Whether a task may be stored without `awaitConsumer`. New tasks would hide that the consumer is ahead of the
+   * stream (see `prepareTasks`), and must not overtake the writes that are waiting.
    */
   get acceptsTasks(): boolean {
-    return this.#isConsumerChecked && this.#restoring === null
+    return this.#consumerProblem === null && this.#restoring === null
   }
 
   /** Whether the server may remove an old task to make room for a new one. */
@@ -99,13 +102,21 @@ export class QueueStreams {
    */
   async prepareTasks(): Promise<void> {
     const { taskStream, taskSubjects } = this.#names
-    this.#isConsumerChecked = false
+    this.#consumerProblem = UNCHECKED
     const stream = await this.#prepareStream(taskStream, { subjects: [taskSubjects], retention: 'workqueue' })
     const { config, delivered } = await this.#prepareConsumer()
-    // The consumer may only have received a new task in the meantime, so ask again in the reverse order
-    if (delivered.stream_seq > stream.state.last_seq && (await this.#isConsumerAhead()))
-      await this.#replaceConsumer(config)
-    this.#isConsumerChecked = true
+    const mayBeAhead = delivered.stream_seq > stream.state.last_seq
+    this.#consumerProblem = mayBeAhead ? await this.#correctConsumer(config) : null
+  }
+
+  /**
+   * Restores the streams, and checks the consumer.
+   *
+   * @throws Unavailable if the consumer might skip new tasks
+   */
+  async awaitConsumer(): Promise<void> {
+    await this.restore()
+    if (this.#consumerProblem !== null) throw new Unavailable(this.#consumerProblem)
   }
 
   async #prepareConsumer(config?: ConsumerConfig): Promise<ConsumerInfo> {
@@ -129,29 +140,44 @@ export class QueueStreams {
     return info
   }
 
+  /** Reads the consumer first, because a task may be stored and delivered between the two requests. */
   async #isConsumerAhead(): Promise<boolean> {
     const { delivered } = await this.getConsumerInfo()
-    const { state } = await this.getInfo(this.#names.taskStream)
-    return delivered.stream_seq > state.last_seq
+    const { config, cluster, state } = await this.getInfo(this.#names.taskStream)
+    // While a replicated stream has no leader, a server may respond from an outdated copy
+    return delivered.stream_seq > state.last_seq && (config.num_replicas <= 1 || Boolean(cluster?.leader))
   }
 
-  /** The stream keeps its tasks. Their records prevent a second run of those that have started (see delivery.ts). */
-  async #replaceConsumer(config: ConsumerConfig): Promise<void> {
+  /**
+   * Replaces the consumer if it is ahead of the stream. The stream keeps its tasks, and their records prevent a
+   * second run (see delivery.ts).
+   *
+   * @returns the reason if that has failed, as it can if several programs try at once; otherwise null
+   */
+  async #correctConsumer(config: ConsumerConfig): Promise<string | null> {
     const { taskStream, consumer } = this.#names
-    const warn = (text: string) =>
-      this.#connection.waits.warn(
-        'CZMQ_ENGINE_QUEUE_LOST_STREAM',
-        `has lost the end of the stream ${taskStream}, as can happen if the server crashes. ${text}`,
-      )
     try {
+      if (!(await this.#isConsumerAhead())) return null
       await this.#connection.callApi(`CONSUMER.DELETE.${taskStream}.${consumer}`)
+      await this.#prepareConsumer(config)
+      this.#warnOfRewind(
+        'Its consumer was replaced. Run unfinished batches again, unless their map is running',
+      )
+      return null
     } catch (error) {
-      if (isForbidden(error))
-        return warn(`Delete the consumer ${consumer}, which now skips tasks. This NATS user may not do that`)
-      if (!isNotFound(error)) throw error
+      if (!isForbidden(error)) return `its consumer cannot be checked (${(error as Error).message})`
+      const problem = `its consumer would skip new tasks, and this NATS user may not delete it. Grant that permission, or run: nats consumer rm ${taskStream} ${consumer}`
+      if (!this.#hasWarnedOfSkips) this.#warnOfRewind(`Submissions wait, because ${problem}`)
+      this.#hasWarnedOfSkips = true
+      return problem
     }
-    warn('Its consumer is created again, so that it does not skip new tasks')
-    await this.#prepareConsumer(config)
+  }
+
+  #warnOfRewind(advice: string): void {
+    this.#connection.waits.warn(
+      'CZMQ_ENGINE_QUEUE_LOST_STREAM',
+      `has lost the end of the stream ${this.#names.taskStream}, as can happen if the server crashes. ${advice}`,
+    )
   }
 
   /** Ensures that the result stream exists, and keeps results for at least `keep` milliseconds. */

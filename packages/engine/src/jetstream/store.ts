@@ -110,10 +110,9 @@ export class Store {
       if (seq !== null) return seq
       const waiting = await this.getTask(batch, index, signal)
       if (waiting === null) continue
-      // Remove a task that has ended. A failed task can still be queued if its acknowledgement was delayed or
-      // lost. After a crash, nats-server 2.9 also has acknowledged tasks again, but never delivers them
-      const hasEnded = waiting.seq === failedTask || waiting.seq <= this.streams.ackFloor
-      if (hasEnded && isFirst) await this.removeTask(waiting.seq, signal)
+      // Remove a task that has ended. A failed task can still be queued if its acknowledgement was delayed or lost
+      if (isFirst && (waiting.seq === failedTask || (await this.#wasAcknowledged(waiting.seq, signal))))
+        await this.removeTask(waiting.seq, signal)
       else if (waiting.data.equals(payload)) {
         if (writes?.isUncertain) writes.ownTask = waiting.seq
         return waiting.seq
@@ -122,6 +121,12 @@ export class Store {
         if (waiting.seq <= delivered.stream_seq || !(await this.removeTask(waiting.seq, signal))) return null
       }
     }
+  }
+
+  /** After a crash of nats-server 2.9, acknowledged tasks can reappear, but are never delivered. */
+  async #wasAcknowledged(task: number, signal: AbortSignal): Promise<boolean> {
+    // The known floor saves the request for other tasks, but is too high if the stream was created again since
+    return task <= this.streams.ackFloor && task <= (await this.getConsumerInfo(signal)).ack_floor.stream_seq
   }
 
   /**
@@ -133,7 +138,7 @@ export class Store {
     const isWanted = () => !signal.aborted && writes?.isWanted !== false
     const options = { headers: this.#expect(0), flow: `submit ${batch}`, bytes: payload.length, isWanted }
     const write = (): Promise<{ seq: number }> => {
-      if (!this.streams.acceptsTasks) return this.streams.restore().then(write)
+      if (!this.streams.acceptsTasks) return this.streams.awaitConsumer().then(write)
       const written = this.connection.requester.request<{ seq: number }>(subject, payload, options)
       if (writes !== undefined) trackWrite(writes, written)
       return written

@@ -1,4 +1,4 @@
-import { deepEqual, equal, match } from 'node:assert/strict'
+import { deepEqual, equal } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type JetStreamManager, jetstreamManager } from '@nats-io/jetstream'
@@ -137,15 +137,30 @@ describeWithNats('a JetStreamQueue whose server has lost its last writes to the 
       await runBatch('a', items)
     })
 
-  it('names the remedy if its user may not delete the consumer', async () => {
+  it('lets a user who may not delete the consumer wait until another user has done that', async () => {
     const isAhead = await rewindAndRestart(await prepareRewind(0))
     await using queue = await nats.open(LIMITED)
+    const submitted = queue.submit(twice, ITEMS, { id: 'a' })
+    if (isAhead) await warnings.expect(/is waiting: .* nats consumer rm czmq-jobs-tasks engines$/)
     equal(listLosses().length, Number(isAhead))
-    for (const text of listLosses()) match(text, /Delete the consumer engines/)
-    void queue.serve(engines)
-    const results = queue.map(twice, ITEMS, { id: 'a' }).toArray()
     await manage(({ consumers }) => consumers.delete(STREAM, 'engines'))
-    deepEqual(await results, ITEMS.map(twice))
+    equal(await submitted, ITEMS.length)
+    void queue.serve(engines)
+    deepEqual(await queue.results('a').toArray(), ITEMS.map(twice))
+  })
+
+  it('lets many programs open the queue at once', async () => {
+    await rewindAndRestart(await prepareRewind(20))
+    await Promise.all(range(8).map((index) => runBatch(`batch-${index}`, range(20))))
+  })
+
+  it('does not take a task of a new stream for one that has returned', async () => {
+    await runBatch('old', range(LOST_COUNT))
+    await using queue = await nats.open(FULL)
+    await manage(({ streams }) => streams.delete(STREAM))
+    await (await nats.open(FULL)).close()
+    for (const _ of range(2)) await queue.submit(twice, [1], { id: 'a' })
+    equal((await manage(({ streams }) => streams.info(STREAM))).state.last_seq, 1)
   })
 
   it('is not confused with a busy queue, whose consumer advances between two requests', async () => {

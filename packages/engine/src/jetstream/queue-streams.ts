@@ -1,18 +1,13 @@
 // Creates a queue's streams and its consumer, and creates them again if the server has lost them.
 
 import { setTimeout as delay } from 'node:timers/promises'
-import type { ConsumerConfig, ConsumerInfo, StreamConfig, StreamInfo } from '@nats-io/jetstream'
+import type { StreamConfig, StreamInfo } from '@nats-io/jetstream'
 import type { Connection } from './connection.ts'
+import { findOrCreate, toNanoseconds } from './creation.ts'
 import type { QueueNames } from './names.ts'
 import { DEFAULTS, type QueueOptions } from './options.ts'
-import {
-  describeTemporary,
-  ERROR_CODES,
-  getErrorCode,
-  isForbidden,
-  isNotFound,
-  Unavailable,
-} from './server-errors.ts'
+import { QueueConsumer } from './queue-consumer.ts'
+import { describeTemporary, Unavailable } from './server-errors.ts'
 import { dropsOldMessages, FIXED_VERSION } from './task-room.ts'
 
 /**
@@ -26,13 +21,9 @@ const CREATION_TOLERANCE_MS = 2000
  * accepts messages, but they cannot be read back.
  */
 const RECREATION_DELAY_MS = 500
-const UNCHECKED = 'its consumer has not been checked'
 
 export class QueueStreams {
-  /** The consumer's settings, as the server last reported them. */
-  consumer: Pick<ConsumerConfig, 'ack_wait' | 'max_batch' | 'max_expires'>
-  /** The sequence number up to which the consumer had finished with all tasks, when it was last checked. */
-  ackFloor = 0
+  readonly consumer: QueueConsumer
   /** False if the result stream had no size limit when it was last seen, or may not be inspected. */
   mayLimitResults = true
   readonly #connection: Connection
@@ -44,20 +35,13 @@ export class QueueStreams {
   #keep: number | null = null
   #needsResults = false
   #hasWarnedOfDrops = false
-  #hasWarnedOfSkips = false
-  /** The reason why the consumer might skip new tasks, or null. */
-  #consumerProblem: string | null = UNCHECKED
   #restoring: Promise<void> | null = null
 
   constructor(connection: Connection, names: QueueNames, options: QueueOptions) {
     this.#connection = connection
     this.#names = names
     this.#options = options
-    this.consumer = { ack_wait: toNanoseconds(options.ackWait ?? DEFAULTS.ackWait) }
-  }
-
-  get ackWaitMs(): number {
-    return (this.consumer.ack_wait ?? toNanoseconds(DEFAULTS.ackWait)) / 1_000_000
+    this.consumer = new QueueConsumer(connection, names, options)
   }
 
   /** The number of replicas for a new stream. The default is the task stream's number of replicas. */
@@ -68,10 +52,10 @@ export class QueueStreams {
 
   /**
    * Whether a task may be stored without `awaitConsumer`. New tasks would hide that the consumer is ahead of the
-   * stream (see `prepareTasks`), and must not overtake the writes that are waiting.
+   * stream (see queue-consumer.ts), and must not overtake the writes that are waiting.
    */
   get acceptsTasks(): boolean {
-    return this.#consumerProblem === null && this.#restoring === null
+    return this.consumer.problem === null && this.#restoring === null
   }
 
   /** Whether the server may remove an old task to make room for a new one. */
@@ -90,23 +74,12 @@ export class QueueStreams {
     return this.#connection.callApi(`STREAM.INFO.${stream}`, query)
   }
 
-  getConsumerInfo(): Promise<ConsumerInfo> {
-    return this.#connection.callApi(`CONSUMER.INFO.${this.#names.taskStream}.${this.#names.consumer}`)
-  }
-
-  /**
-   * Creates the task stream and its consumer if they are missing. Existing ones keep their configuration.
-   *
-   * A crash can make the server lose the end of the stream, and reuse those sequence numbers. nats-server 2.9
-   * and 2.10 then leave the consumer ahead of the stream, where it skips new tasks. Such a consumer is replaced.
-   */
-  async prepareTasks(): Promise<void> {
+  /** Creates the task stream and its consumer if they are missing. Existing ones keep their configuration. */
+  prepareTasks(): Promise<void> {
     const { taskStream, taskSubjects } = this.#names
-    this.#consumerProblem = UNCHECKED
-    const stream = await this.#prepareStream(taskStream, { subjects: [taskSubjects], retention: 'workqueue' })
-    const { config, delivered } = await this.#prepareConsumer()
-    const mayBeAhead = delivered.stream_seq > stream.state.last_seq
-    this.#consumerProblem = mayBeAhead ? await this.#correctConsumer(config) : null
+    return this.consumer.prepare(() =>
+      this.#prepareStream(taskStream, { subjects: [taskSubjects], retention: 'workqueue' }),
+    )
   }
 
   /**
@@ -116,68 +89,7 @@ export class QueueStreams {
    */
   async awaitConsumer(): Promise<void> {
     await this.restore()
-    if (this.#consumerProblem !== null) throw new Unavailable(this.#consumerProblem)
-  }
-
-  async #prepareConsumer(config?: ConsumerConfig): Promise<ConsumerInfo> {
-    const { consumers } = this.#connection.manager
-    const { taskStream, consumer } = this.#names
-    const defaults = {
-      durable_name: consumer,
-      ack_policy: 'explicit',
-      ack_wait: toNanoseconds(this.ackWaitMs),
-      // Workers count attempts themselves, because not every delivery is an attempt
-      max_deliver: -1,
-      max_ack_pending: -1,
-      max_waiting: 8192,
-    } as const
-    const info = await findOrCreate(
-      () => this.getConsumerInfo(),
-      () => consumers.add(taskStream, config ?? defaults),
-    )
-    this.consumer = info.config
-    this.ackFloor = info.ack_floor.stream_seq
-    return info
-  }
-
-  /** Reads the consumer first, because a task may be stored and delivered between the two requests. */
-  async #isConsumerAhead(): Promise<boolean> {
-    const { delivered } = await this.getConsumerInfo()
-    const { config, cluster, state } = await this.getInfo(this.#names.taskStream)
-    // While a replicated stream has no leader, a server may respond from an outdated copy
-    return delivered.stream_seq > state.last_seq && (config.num_replicas <= 1 || Boolean(cluster?.leader))
-  }
-
-  /**
-   * Replaces the consumer if it is ahead of the stream. The stream keeps its tasks, and their records prevent a
-   * second run (see delivery.ts).
-   *
-   * @returns the reason if that has failed, as it can if several programs try at once; otherwise null
-   */
-  async #correctConsumer(config: ConsumerConfig): Promise<string | null> {
-    const { taskStream, consumer } = this.#names
-    try {
-      if (!(await this.#isConsumerAhead())) return null
-      await this.#connection.callApi(`CONSUMER.DELETE.${taskStream}.${consumer}`)
-      await this.#prepareConsumer(config)
-      this.#warnOfRewind(
-        'Its consumer was replaced. Run unfinished batches again, unless their map is running',
-      )
-      return null
-    } catch (error) {
-      if (!isForbidden(error)) return `its consumer cannot be checked (${(error as Error).message})`
-      const problem = `its consumer would skip new tasks, and this NATS user may not delete it. Grant that permission, or run: nats consumer rm ${taskStream} ${consumer}`
-      if (!this.#hasWarnedOfSkips) this.#warnOfRewind(`Submissions wait, because ${problem}`)
-      this.#hasWarnedOfSkips = true
-      return problem
-    }
-  }
-
-  #warnOfRewind(advice: string): void {
-    this.#connection.waits.warn(
-      'CZMQ_ENGINE_QUEUE_LOST_STREAM',
-      `has lost the end of the stream ${this.#names.taskStream}, as can happen if the server crashes. ${advice}`,
-    )
+    if (this.consumer.problem !== null) throw new Unavailable(this.consumer.problem)
   }
 
   /** Ensures that the result stream exists, and keeps results for at least `keep` milliseconds. */
@@ -272,26 +184,4 @@ export class QueueStreams {
     // A full stream refuses new messages, instead of dropping tasks or results
     return { num_replicas: replicas, ...(maxBytes > 0 && { max_bytes: maxBytes, discard: 'new' }) }
   }
-}
-
-async function findOrCreate<T>(find: () => Promise<T>, create: () => Promise<T>): Promise<T> {
-  try {
-    return await find()
-  } catch (error) {
-    if (!isNotFound(error)) throw error
-  }
-  // Creating fails if another program has just created the same stream or consumer with different options. So
-  // call `find` again before reporting the error
-  return create().catch((error) =>
-    find().catch(() => {
-      if (getErrorCode(error) !== ERROR_CODES.maxBytesRequired) throw error
-      throw new Error('This NATS account requires a size limit for each stream. Set the maxBytes option', {
-        cause: error,
-      })
-    }),
-  )
-}
-
-function toNanoseconds(milliseconds: number): number {
-  return milliseconds * 1_000_000
 }

@@ -79,7 +79,7 @@ export class PullRequests {
    * can deliver the status message that ends the request before it delivers the request's tasks.
    */
   #getLimits(count: number): { batch: number; expires: number } {
-    const { max_batch, max_expires } = this.#store.streams.consumer
+    const { max_batch, max_expires } = this.#store.streams.consumer.config
     const batch = Math.min(count, max_batch || count)
     const expires = Math.min(REQUEST_EXPIRY_MS * 1_000_000, max_expires || Number.POSITIVE_INFINITY)
     return { batch, expires }
@@ -111,7 +111,7 @@ export class PullRequests {
         // Ask for the consumer's info, which makes the server discard the drained requests. Otherwise
         // nats-server 2.9 would send the next requeued task to a drained request, and no worker would receive
         // that task until `ackWait` has passed
-        .then(() => streams.getConsumerInfo())
+        .then(() => streams.consumer.getInfo())
         .catch(() => {})
   }
 

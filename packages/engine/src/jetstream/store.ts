@@ -126,7 +126,10 @@ export class Store {
   /** After a crash of nats-server 2.9, acknowledged tasks can reappear, but are never delivered. */
   async #wasAcknowledged(task: number, signal: AbortSignal): Promise<boolean> {
     // The known floor saves the request for other tasks, but is too high if the stream was created again since
-    return task <= this.streams.ackFloor && task <= (await this.getConsumerInfo(signal)).ack_floor.stream_seq
+    return (
+      task <= this.streams.consumer.ackFloor &&
+      task <= (await this.getConsumerInfo(signal)).ack_floor.stream_seq
+    )
   }
 
   /**
@@ -160,7 +163,7 @@ export class Store {
 
   getConsumerInfo(signal: AbortSignal): Promise<ConsumerInfo> {
     return this.connection.retry(
-      () => this.streams.getConsumerInfo().catch((error) => this.#restore(error)),
+      () => this.streams.consumer.getInfo().catch((error) => this.#restore(error)),
       signal,
     )
   }

@@ -64,7 +64,7 @@ export class Worker {
   async serve(signal: AbortSignal): Promise<void> {
     if (signal.aborted) return
     const { connection, streams } = this.#store
-    const timer = setInterval(() => this.#sendHeartbeats(), streams.ackWaitMs / 3)
+    const timer = setInterval(() => this.#sendHeartbeats(), streams.consumer.ackWaitMs / 3)
     const removeListeners = [
       onAbort(signal, () => this.#beginShutdown()),
       connection.on('reconnect', () => this.#sendHeartbeats()),

@@ -84,14 +84,16 @@ export class QueueConsumer {
     const { config, cluster, state } = await this.#connection.callApi<StreamInfo>(
       `STREAM.INFO.${this.#names.taskStream}`,
     )
-    // While a replicated stream has no leader, a server may respond from an outdated copy
-    return delivered.stream_seq > state.last_seq && (config.num_replicas <= 1 || Boolean(cluster?.leader))
+    const isAhead = delivered.stream_seq > state.last_seq
+    // Without a leader, a server may have responded from an outdated copy
+    if (isAhead && config.num_replicas > 1 && !cluster?.leader) throw new Error('its stream has no leader')
+    return isAhead
   }
 
   /**
    * The stream keeps its tasks, and their records prevent a second run (see delivery.ts).
    *
-   * @returns null, or the reason for a failure, which can occur if several programs try at once
+   * @returns null, or why the consumer may still skip tasks, such as a missing permission or a race with another program
    */
   async #replaceIfAhead(config: ConsumerConfig): Promise<string | null> {
     const { taskStream, consumer } = this.#names
@@ -103,7 +105,7 @@ export class QueueConsumer {
       return null
     } catch (error) {
       if (!isForbidden(error)) return `its consumer cannot be checked (${(error as Error).message})`
-      const problem = `its consumer would skip new tasks, and this NATS user may not delete it. Grant that permission, or run: nats consumer rm ${taskStream} ${consumer}`
+      const problem = `its consumer would skip new tasks, and this NATS user may not delete it. Allow this user to delete and create it, or run: nats consumer rm ${taskStream} ${consumer}`
       if (!this.#hasWarnedOfSkips) this.#warn(`Submissions wait, because ${problem}`)
       this.#hasWarnedOfSkips = true
       return problem

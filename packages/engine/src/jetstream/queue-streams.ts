@@ -74,7 +74,10 @@ export class QueueStreams {
     return this.#connection.callApi(`STREAM.INFO.${stream}`, query)
   }
 
-  /** Creates the task stream and its consumer if they are missing. Existing ones keep their configuration. */
+  /**
+   * Creates the task stream and its consumer if they are missing. Existing ones keep their configuration. Replaces a
+   * consumer that is ahead of the stream.
+   */
   prepareTasks(): Promise<void> {
     const { taskStream, taskSubjects } = this.#names
     return this.consumer.prepare(() =>

@@ -42,7 +42,9 @@ export class Nats {
     const ports = mkdtempSync(join(this.#folder, 'ports-'))
     const place = ['-a', '127.0.0.1', '-p', String(this.#port), '--ports_file_dir', ports]
     const store = ['-sd', join(this.#folder, 'store')]
-    this.#process = spawn('nats-server', [...place, ...store, ...this.#flags], { stdio: 'ignore' })
+    // The server may write a deleted consumer's files to its working directory
+    const options = { stdio: 'ignore', cwd: this.#folder } as const
+    this.#process = spawn('nats-server', [...place, ...store, ...this.#flags], options)
     const end = Date.now() + 60_000
     while (this.#process.exitCode === null && Date.now() < end) {
       const [file] = readdirSync(ports)

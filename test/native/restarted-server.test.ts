@@ -196,7 +196,8 @@ describeWithReset('a worker whose server ends', () => {
     })
 
     it(`can still send while it reads a backlog: ${JSON.stringify(options)}`, async () => {
-      const worker = open(new Dealer({ ...MARKS, sendHighWaterMark: 1000, ...options }))
+      // If the worker gives up, its results keep the linger of that moment, so `closeAll` would set it too late
+      const worker = open(new Dealer({ ...MARKS, sendHighWaterMark: 1000, linger: 0, ...options }))
       worker.connect(address)
       await serveAndReset(worker, 'DEALER', jobsOf(0))
       listener.close()

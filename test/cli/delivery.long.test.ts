@@ -133,6 +133,8 @@ describe('czmq push with undelivered messages', () => {
       const { command, reveal } = await startWithWrongPeer('push', await receiver.bind('tcp://127.0.0.1:*'))
       command.input(lines(10))
       await receiver.receive()
+      // An unpatched libzmq can keep waiting for a peer that fails just as the socket closes: see system-libzmq.md
+      if (!isPatched) await command.prints(/waiting until all messages are sent/, 'stderr')
       reveal()
       assert.equal((await command.ended()).code, 1)
       assert.match(command.stderr, /the handshake failed; .*; up to 10 messages may be lost\n$/)

@@ -24,11 +24,18 @@ export class QueueConsumer {
   problem: string | null = UNCHECKED
   readonly #connection: Connection
   readonly #names: QueueNames
+  readonly #getStreamInfo: () => Promise<StreamInfo>
   #hasWarnedOfSkips = false
 
-  constructor(connection: Connection, names: QueueNames, options: QueueOptions) {
+  constructor(
+    connection: Connection,
+    names: QueueNames,
+    options: QueueOptions,
+    getStreamInfo: () => Promise<StreamInfo>,
+  ) {
     this.#connection = connection
     this.#names = names
+    this.#getStreamInfo = getStreamInfo
     this.config = { ack_wait: toNanoseconds(options.ackWait ?? DEFAULTS.ackWait) }
   }
 
@@ -81,9 +88,7 @@ export class QueueConsumer {
   /** Reads the consumer before the stream, because a task may be stored and delivered between the two requests. */
   async #isAhead(): Promise<boolean> {
     const { delivered } = await this.getInfo()
-    const { config, cluster, state } = await this.#connection.callApi<StreamInfo>(
-      `STREAM.INFO.${this.#names.taskStream}`,
-    )
+    const { config, cluster, state } = await this.#getStreamInfo()
     const isAhead = delivered.stream_seq > state.last_seq
     // Without a leader, a server may have responded from an outdated copy
     if (isAhead && config.num_replicas > 1 && !cluster?.leader) throw new Error('its stream has no leader')

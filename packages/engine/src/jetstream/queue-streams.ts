@@ -41,7 +41,7 @@ export class QueueStreams {
     this.#connection = connection
     this.#names = names
     this.#options = options
-    this.consumer = new QueueConsumer(connection, names, options)
+    this.consumer = new QueueConsumer(connection, names, options, () => this.getInfo(names.taskStream))
   }
 
   /** The number of replicas for a new stream. The default is the task stream's number of replicas. */

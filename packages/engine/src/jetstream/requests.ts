@@ -2,6 +2,7 @@
 
 import type { Msg, Subscription } from '@nats-io/transport-node'
 import { updateEstimate } from './byte-budget.ts'
+import { toNanoseconds } from './creation.ts'
 import { NO_RESPONSE, NoResponders, Unavailable } from './server-errors.ts'
 import type { Store } from './store.ts'
 import { TaskMessage } from './task-message.ts'
@@ -81,7 +82,7 @@ export class PullRequests {
   #getLimits(count: number): { batch: number; expires: number } {
     const { max_batch, max_expires } = this.#store.streams.consumer.config
     const batch = Math.min(count, max_batch || count)
-    const expires = Math.min(REQUEST_EXPIRY_MS * 1_000_000, max_expires || Number.POSITIVE_INFINITY)
+    const expires = Math.min(toNanoseconds(REQUEST_EXPIRY_MS), max_expires || Number.POSITIVE_INFINITY)
     return { batch, expires }
   }
 

@@ -1,11 +1,15 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { Duplex } from 'node:stream'
 import { type JetStreamManager, jetstreamManager } from '@nats-io/jetstream'
 import { connect } from '@nats-io/transport-node'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
+import { Forwarder } from '../../../../test/helpers/forwarder.ts'
+import { portOf } from '../../../../test/helpers/port.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { Engines } from '../../src/index.ts'
+import { JetStreamQueue } from '../../src/jetstream.ts'
 import { collect, range } from '../items.ts'
 import { describeWithNats, Nats } from './nats.ts'
 import { collectWarnings } from './warnings.ts'
@@ -22,6 +26,20 @@ const LOST_COUNT = 5
 const ITEMS = range(200)
 
 const twice = (value: number) => 2 * value
+
+/** Makes the server's responses describe a replicated stream without a leader, while `isActive()`. Lengths stay the same. */
+async function* hideLeader(chunks: AsyncIterable<Buffer>, isActive: () => boolean): AsyncGenerator<Buffer> {
+  let rest = ''
+  for await (const chunk of chunks) {
+    const text = rest + chunk.toString('latin1')
+    const end = text.lastIndexOf('\n') + 1
+    let lines = text.slice(0, end)
+    rest = text.slice(end)
+    if (isActive())
+      lines = lines.replaceAll('"num_replicas":1', '"num_replicas":3').replaceAll('"leader"', '"former"')
+    yield Buffer.from(lines, 'latin1')
+  }
+}
 
 describeWithNats('a JetStreamQueue whose server has lost its last writes to the task stream', function () {
   this.timeout(120_000)
@@ -147,6 +165,33 @@ describeWithNats('a JetStreamQueue whose server has lost its last writes to the 
     equal(await submitted, ITEMS.length)
     void queue.serve(engines)
     deepEqual(await queue.results('a').toArray(), ITEMS.map(twice))
+  })
+
+  it('opens while the stream has no leader, but keeps the consumer and stores no task until it has one', async () => {
+    const isAhead = await rewindAndRestart(await prepareRewind(0))
+    const { created } = await getConsumer()
+    let isLeaderHidden = true
+    const forwarder = new Forwarder(nats.address)
+    forwarder.through = (direction) =>
+      Duplex.from((chunks: AsyncIterable<Buffer>) =>
+        hideLeader(chunks, () => direction === 'toClient' && isLeaderHidden),
+      )
+    const servers = `127.0.0.1:${portOf(await forwarder.start())}`
+    try {
+      await using queue = await JetStreamQueue.open({ ...FULL, servers, replicas: 1, timeout: 60_000 })
+      const submitted = queue.submit(twice, ITEMS, { id: 'a' })
+      if (isAhead) {
+        await warnings.expect(/is waiting: its consumer cannot be checked \(its stream has no leader\)/)
+        equal((await manage(({ streams }) => streams.info(STREAM))).state.messages, 0)
+      }
+      deepEqual([(await getConsumer()).created, listLosses()], [created, []])
+      isLeaderHidden = false
+      equal(await submitted, ITEMS.length)
+      equal(listLosses().length, Number(isAhead))
+    } finally {
+      forwarder.close()
+    }
+    await runBatch('a', ITEMS)
   })
 
   it('lets many programs open the queue at once', async () => {

@@ -7,7 +7,8 @@ import { CancellationCheck } from './cancellation.ts'
 import { type BatchSource, describeEarlierTask, EARLIER_TASK_POLL_MS, ItemCheck } from './item-check.ts'
 import { type TaskRecord, unpackRecord } from './payload.ts'
 import { isForbidden, NOT_SENT } from './server-errors.ts'
-import type { NewTask, Store } from './store.ts'
+import type { Store } from './store.ts'
+import type { NewTask, TaskWriter } from './task-writer.ts'
 import type { Wait } from './waits.ts'
 import { Withdrawal, type WrittenItem } from './withdrawal.ts'
 
@@ -24,6 +25,7 @@ export type ValueRecord = TaskRecord & { state: 'value' }
 
 export interface WriterOptions extends BatchSource {
   store: Store
+  taskWriter: TaskWriter
   batches: Batches
   keep: number
   /** Maps each unfinished cleanup of this queue to the id of its batch. */
@@ -122,7 +124,7 @@ export class BatchWriter {
    * @returns the task's sequence number, or the result
    */
   async submit(task: NewTask, record: TaskRecord | null, signal: AbortSignal): Promise<number | ValueRecord> {
-    const { store } = this.#options
+    const { store, taskWriter } = this.#options
     if (record?.state === 'value') return record
     if (!this.isRegistered) await this.#register(signal)
     let wait: Wait | undefined
@@ -132,7 +134,7 @@ export class BatchWriter {
         if (task.writes?.isWanted === false) throw NOT_SENT
         if (this.#isBeyondCount(task.index)) await this.#markGrowing(signal)
         const newTask = known?.state === 'failed' ? { ...task, failedTask: known.task } : task
-        const outcome = known?.state === 'value' ? known : await store.submit(newTask, signal)
+        const outcome = known?.state === 'value' ? known : await taskWriter.submit(newTask, signal)
         if (outcome !== null) {
           this.cancellation.firstTask ||= task.writes?.ownTask ?? 0
           if (known?.state === 'begun' && known.task !== outcome)

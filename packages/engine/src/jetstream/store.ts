@@ -16,10 +16,9 @@ import {
   STREAM_FULL,
   Unavailable,
 } from './server-errors.ts'
-import { TaskRoom } from './task-room.ts'
 
-/** The storage that a message needs besides its subject and data: 34 bytes of framing, plus its headers. */
-const [TASK_OVERHEAD_BYTES, RECORD_OVERHEAD_BYTES] = [86, 100]
+/** The storage that a record needs besides its subject and data: 34 bytes of framing, plus its headers. */
+const RECORD_OVERHEAD_BYTES = 100
 /** A record up to this size does not wait for the byte budget. */
 const SMALL_RECORD_BYTES = 512
 
@@ -48,31 +47,6 @@ export interface ItemKey {
   readonly index: number
 }
 
-/** Tracks the writes of one item's task to the server, so that the run can withdraw the task later. */
-export interface TaskWrites {
-  /**
-   * Whether the run still wants the task to be stored. If false, writes that have not been sent are
-   * cancelled.
-   */
-  isWanted: boolean
-  /** Settles when the last write has ended. */
-  lastWrite: Promise<unknown> | null
-  /** The sequence number of the task that this run has stored, or 0. */
-  ownTask: number
-  /** Whether a write got no response, so that the server may have stored the task. */
-  isUncertain: boolean
-}
-
-/** The task of one item. */
-export interface NewTask {
-  batch: string
-  index: number
-  payload: Uint8Array
-  /** The sequence number of an earlier, failed task for the same item, which the new task replaces. */
-  failedTask?: number | undefined
-  writes?: TaskWrites
-}
-
 export class Store {
   readonly connection: Connection
   readonly names: QueueNames
@@ -84,7 +58,6 @@ export class Store {
   /** The `performance.now()` until which workers read no cancellation marker (see cancellation.ts). */
   skipsMarkersUntil = 0
   readonly #expectNone: RequestOptions['headers']
-  readonly #room = new TaskRoom(() => this.streams.getInfo(this.names.taskStream))
 
   constructor(connection: Connection, names: QueueNames, options: QueueOptions) {
     this.connection = connection
@@ -93,72 +66,6 @@ export class Store {
     this.streams = new QueueStreams(connection, names, options)
     // Ignore errors. If a stream is still missing, the next request that needs it tries to create it again
     connection.on('reconnect', () => void this.streams.restore().catch(() => {}))
-  }
-
-  /**
-   * Adds a task, unless its subject already has one. Duplicates are detected by subject, because the subject
-   * has a message for exactly as long as the task exists. The `Nats-Msg-Id` header is unsuitable: NATS
-   * remembers it for only two minutes, and in that time would drop a deliberate resubmission.
-   *
-   * @returns the sequence number of the task's message, or null if a worker holds a task with the same
-   *   subject but a different function or item
-   */
-  async submit(task: NewTask, signal: AbortSignal): Promise<number | null> {
-    const { batch, index, payload, failedTask, writes } = task
-    for (let isFirst = true; ; isFirst = false) {
-      const seq = await this.#putTask(task, signal)
-      if (seq !== null) return seq
-      const waiting = await this.getTask(batch, index, signal)
-      if (waiting === null) continue
-      // Remove a task that has ended. A failed task can still be queued if its acknowledgement was delayed or lost
-      if (isFirst && (waiting.seq === failedTask || (await this.#wasAcknowledged(waiting.seq, signal))))
-        await this.removeTask(waiting.seq, signal)
-      else if (waiting.data.equals(payload)) {
-        if (writes?.isUncertain) writes.ownTask = waiting.seq
-        return waiting.seq
-      } else {
-        const { delivered } = await this.getConsumerInfo(signal)
-        if (waiting.seq <= delivered.stream_seq || !(await this.removeTask(waiting.seq, signal))) return null
-      }
-    }
-  }
-
-  /** After a crash of nats-server 2.9, acknowledged tasks can reappear, but are never delivered. */
-  async #wasAcknowledged(task: number, signal: AbortSignal): Promise<boolean> {
-    // The known floor saves the request for other tasks, but is too high if the stream was created again since
-    return (
-      task <= this.streams.consumer.ackFloor &&
-      task <= (await this.getConsumerInfo(signal)).ack_floor.stream_seq
-    )
-  }
-
-  /**
-   * Stores a task. Resolves to its sequence number, or to null if the item already has a task in the stream.
-   */
-  #putTask(task: NewTask, signal: AbortSignal): Promise<number | null> {
-    const { batch, index, payload, writes } = task
-    const subject = this.names.taskSubject(batch, index)
-    const isWanted = () => !signal.aborted && writes?.isWanted !== false
-    const options = { headers: this.#expect(0), flow: `submit ${batch}`, bytes: payload.length, isWanted }
-    const write = (): Promise<{ seq: number }> => {
-      if (!this.streams.acceptsTasks) return this.streams.awaitConsumer().then(write)
-      const written = this.connection.requester.request<{ seq: number }>(subject, payload, options)
-      if (writes !== undefined) trackWrite(writes, written)
-      return written
-    }
-    if (!this.streams.mayDropTasks) return this.#write('tasks', write, signal)
-    let mayExist = true
-    const writeIfRoom = async () => {
-      const response = await this.#room.use(subject.length + payload.length + TASK_OVERHEAD_BYTES, () => {
-        mayExist = true
-        return write()
-      })
-      if (response !== null) return response
-      if (mayExist && (await this.hasTask(task, signal))) return { seq: null }
-      mayExist = false
-      throw new Unavailable(STREAM_FULL)
-    }
-    return this.#write('tasks', writeIfRoom, signal)
   }
 
   getConsumerInfo(signal: AbortSignal): Promise<ConsumerInfo> {
@@ -289,19 +196,21 @@ export class Store {
     signal: AbortSignal,
   ): Promise<number | null> {
     const options = {
-      headers: expected === null ? undefined : this.#expect(expected),
+      headers: expected === null ? undefined : this.expect(expected),
       flow: data.length > SMALL_RECORD_BYTES ? 'results' : undefined,
       bytes: data.length,
       isWanted: () => !signal.aborted,
     }
-    return this.#write('results', () => this.connection.requester.request(subject, data, options), signal)
+    return this.write('results', () => this.connection.requester.request(subject, data, options), signal)
   }
 
-  #expect(lastSequence: number): RequestOptions['headers'] {
+  /** Returns the headers that make a write fail unless its subject's last message is `lastSequence`, or none for 0. */
+  expect(lastSequence: number): RequestOptions['headers'] {
     return lastSequence === 0 ? this.#expectNone : this.connection.expectSequence(lastSequence)
   }
 
-  async #write(
+  /** Retries a write, and restores its stream if necessary. Resolves to null if the `expect` headers refuse it. */
+  async write(
     stream: 'tasks' | 'results',
     write: () => Promise<{ seq: number | null }>,
     signal: AbortSignal,
@@ -324,17 +233,6 @@ export class Store {
     await (stream === 'tasks' ? this.streams.restore() : this.streams.restoreResults())
     throw new Unavailable((error as Error).message)
   }
-}
-
-function trackWrite(writes: TaskWrites, written: Promise<{ seq: number }>): void {
-  writes.lastWrite = written.then(
-    ({ seq }) => {
-      writes.ownTask = seq
-    },
-    (error) => {
-      writes.isUncertain ||= error instanceof Unavailable
-    },
-  )
 }
 
 function ignoreNotFound(error: unknown): null {

@@ -1,6 +1,7 @@
 import type { Items } from '../schedule/source.ts'
 import type { BatchWriter } from './batch-writer.ts'
-import type { NewTask, Store } from './store.ts'
+import type { Store } from './store.ts'
+import type { NewTask } from './task-writer.ts'
 
 /** The maximum number of unconfirmed tasks. */
 const MAX_UNCONFIRMED = 256

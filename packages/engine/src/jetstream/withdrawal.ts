@@ -3,7 +3,8 @@
 // queue without having started, the next worker drops it.
 
 import type { TaskRecord } from './payload.ts'
-import type { ItemKey, Store, TaskWrites } from './store.ts'
+import type { ItemKey, Store } from './store.ts'
+import type { TaskWrites } from './task-writer.ts'
 
 /** An upper estimate of the size of an entry in the withdrawal record. */
 const ENTRY_BYTES = 30

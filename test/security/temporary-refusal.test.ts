@@ -30,6 +30,20 @@ describe('a server whose authentication is temporarily unavailable', () => {
     return String(receiveReply(asker)?.[2])
   }
 
+  /** Returns a handler that answers its first request with status 300, and accepts the others. */
+  const refuseOnce = () => {
+    let calls = 0
+    return async () => {
+      if (++calls > 1) return { status: 200 as const }
+      // An unpatched libzmq gives up or stalls if the reply arrives while its I/O thread is still sending the request.
+      // A message that passes through that thread proves that it has finished
+      const marker = scene.pull()
+      greet(scene.push(), await marker.bind('tcp://127.0.0.1:*'))
+      await assertGreeted(marker)
+      return { status: 300 as const }
+    }
+  }
+
   it('warns once about a missing certificate directory, and accepts the client when the directory is restored', async () => {
     const directory = await clientsDirectory()
     const { server, address, authenticator } = await scene.serve({ allow: directory })
@@ -134,8 +148,7 @@ describe('a server whose authentication is temporarily unavailable', () => {
   })
 
   it('lets a NULL client retry after status 300', async () => {
-    let calls = 0
-    new Authenticator({ context: scene.context }).use(() => ({ status: ++calls > 1 ? 200 : 300 }))
+    new Authenticator({ context: scene.context }).use(refuseOnce())
     const server = scene.pull({ zapDomain: 'retrying' })
     greet(scene.push(), await server.bind('tcp://127.0.0.1:*'))
     await assertGreeted(server)
@@ -145,17 +158,7 @@ describe('a server whose authentication is temporarily unavailable', () => {
     const client = scene.pull({ handshakeInterval: 1000 })
     curveClient(client, { serverKey: service.publicKey, certificate: ada })
     const server = scene.push({ linger: 30_000 })
-    let calls = 0
-    const handler = async () => {
-      if (++calls > 1) return { status: 200 as const }
-      // An unpatched libzmq gives up if the reply arrives while its I/O thread is still sending the request.
-      // A message that passes through that thread proves that it has finished
-      const marker = scene.pull()
-      greet(scene.push(), await marker.bind('tcp://127.0.0.1:*'))
-      await assertGreeted(marker)
-      return { status: 300 as const }
-    }
-    curveServer(server, { certificate: service, allow: [ada], handler })
+    curveServer(server, { certificate: service, allow: [ada], handler: refuseOnce() })
     server.connect(await client.bind('tcp://127.0.0.1:*'))
     await server.send('hello')
     server.close()

@@ -4,13 +4,16 @@
 import { addon } from '../library/addon.ts'
 import type { Pointer } from '../types.ts'
 
-/** Waits up to `milliseconds`, and returns whether the closed servers no longer need the authenticator. */
-type Wait = (milliseconds: number) => boolean
+/** Waits up to `milliseconds`, and returns whether the wait is over. */
+export type Wait = (milliseconds: number) => boolean
 
 /** The functions that send `finish` to this thread's authenticators, by ZeroMQ context. */
 export const agentFinishers: Map<Pointer, () => void> = new Map()
 
-/** Prepares the authenticator of a context, if it has one, for the context's end. */
+/**
+ * Prepares the authenticator of a context, if it has one, for the context's end. The wait is over when the closed
+ * servers no longer need the authenticator.
+ */
 export function finishAuthentication(context: Pointer): Wait {
   const finish = agentFinishers.get(context)
   const hasEnded: Wait = (milliseconds) => !finish || addon()?.awaitServers(context, milliseconds) !== false

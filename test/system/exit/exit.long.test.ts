@@ -34,8 +34,9 @@ const endings: Ending[] = [
 ]
 
 /** Returns the ending for a blocking call that returns, so that the listener can run. */
-function interrupted(ending: Ending): Ending {
-  return { ...ending, expected: { ...ending.expected, stdout: 'ready\nreturned\nlistener\n' } }
+function interrupted(ending: Ending, situation: string): Ending {
+  const stderr = situation === 'blocked in zctx.destroy' ? /^czmq: stopped waiting .*\n$/ : /^$/
+  return { ...ending, expected: { ...ending.expected, stdout: 'ready\nreturned\nlistener\n', stderr } }
 }
 
 let peer: Zsocket
@@ -105,7 +106,7 @@ describe('a process', function () {
     it(`is ended or interrupted by a signal with the main thread ${situation}`, async () => {
       const signals = endings
         .filter((each) => each.signal)
-        .map((each) => (each.listener ? interrupted(each) : each))
+        .map((each) => (each.listener ? interrupted(each, situation) : each))
       await Promise.all(
         signals.map(async (each) => assertEnds(await runEnding(situation, 'the main thread', each), each)),
       )

@@ -7,8 +7,8 @@ import { isWindows } from '../../helpers/system.ts'
 const STATUS_CONTROL_C_EXIT = 0xc000013a
 
 /** Runs code with `interrupted(wait)`, which presses Ctrl-C, calls a function that blocks, and waits for the listener. */
-async function withCtrlC(code: string): Promise<string> {
-  const { stdout, ...rest } = await runCode(
+async function withCtrlC(code: string, expectedStderr = /^$/): Promise<string> {
+  const { stdout, stderr, ...rest } = await runCode(
     `
     import { once } from 'node:events'
     import * as czmq from '$src/index.ts'
@@ -25,7 +25,8 @@ async function withCtrlC(code: string): Promise<string> {
     process.exit()`,
     { hasOwnConsole: true },
   )
-  assert.deepEqual(rest, { code: 0, signal: null, stderr: '' })
+  assert.match(stderr, expectedStderr)
+  assert.deepEqual(rest, { code: 0, signal: null })
   return stdout
 }
 
@@ -63,9 +64,12 @@ if (isWindows)
 
     it('Ctrl-C interrupts every blocking call, so that the SIGINT listener runs', async () => {
       const names = Object.keys(situations).filter((name) => name.startsWith('blocked'))
-      const stdout = await withCtrlC(`
+      const stdout = await withCtrlC(
+        `
         import { situations } from '$test/helpers/children/exit-situations.ts'
-        for (const name of ${JSON.stringify(names)}) await interrupted(() => situations[name](czmq))`)
+        for (const name of ${JSON.stringify(names)}) await interrupted(() => situations[name](czmq))`,
+        /^czmq: stopped waiting for a closed context.*\n$/,
+      )
       assert.equal(stdout, 'ready\nreturned\n'.repeat(names.length))
     })
 

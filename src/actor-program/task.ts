@@ -78,10 +78,12 @@ function compileTask(source: string, warn: (message: string) => void): Task {
 
 /**
  * Returns a line of advice if the error may have happened because the task function was copied as source
- * text, and so lost its surrounding scope. Otherwise returns an empty string.
+ * text, and so lost its surrounding scope. For a syntax error in a module, the line names that module.
+ * Otherwise returns an empty string.
  */
 export function suggestFix(task: ActorData['task'], error: unknown): string {
-  if ('url' in task) return ''
+  // For an ES module that cannot be parsed, Node's error names neither the file nor the line
+  if ('url' in task) return error instanceof SyntaxError ? `\nThe task's module is ${task.url}` : ''
   if (
     error instanceof ReferenceError ||
     (error instanceof SyntaxError && task.source.includes('import.meta'))

@@ -9,6 +9,8 @@ import { findInstalledFile } from './installed.ts'
 
 type Exports = Record<string, unknown>
 
+const IMPORTS_SUFFIX = ', or a module that it imports)'
+
 /**
  * Imports an installed source file, a local file or a package.
  *
@@ -19,6 +21,10 @@ export async function importModule(specifier: string): Promise<Exports> {
   try {
     return await importFromWorkingFolder(findInstalledFile(specifier) ?? findExistingFile(specifier))
   } catch (error) {
+    // For an ES module that cannot be parsed, Node's error names neither the file nor the line. Node throws
+    // the same object at each import, so extend its message only once
+    if (error instanceof SyntaxError && !error.message.endsWith(IMPORTS_SUFFIX))
+      throw replaceMessage(error, `${error.message} (in ${specifier}${IMPORTS_SUFFIX}`)
     throw addImportAdvice(error, specifier)
   }
 }

@@ -192,6 +192,9 @@ async function loadModule(name: string): Promise<LoadedModule> {
     const file = isPath ? path : createRequire(join(process.cwd(), 'index.js')).resolve(name)
     return { name, exports: (await import(pathToFileURL(file).href)) as Record<string, unknown> }
   } catch (error) {
+    // For an ES module that cannot be parsed, Node's error names neither the file nor the line
+    if (error instanceof SyntaxError)
+      throw new CommandError(`${name}, or a module that it imports: ${error.stack}`)
     const { code } = error as { code?: unknown }
     const isMissing = code === 'ERR_MODULE_NOT_FOUND' || code === 'MODULE_NOT_FOUND'
     throw isMissing ? new CommandError(`${name}: ${(error as Error).message.replace(/\n.*/s, '')}`) : error

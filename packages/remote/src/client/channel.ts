@@ -127,6 +127,11 @@ export class Channel {
     return this.#meta.get(name)
   }
 
+  /** Whether an interface without sessions has stored a value in the current session. */
+  hasValuesOf(name: string): boolean {
+    return this.#currentSession?.storingInterfaces.has(name) === true
+  }
+
   #connect(): Link {
     const session = this.#currentSession ?? this.#createSession()
     this.#currentSession = session

@@ -113,7 +113,7 @@ export const DISCOVERY_OPTIONS = withFields({
   group: STRING_OPTION,
 } satisfies OptionSchema<DiscoveryOptions>)
 const BALANCE_OPTION = either(oneOf('leastPending', 'latency', 'random', 'roundRobin'), {
-  ...withFields({ sticky: STRING_OPTION }),
+  ...withFields({ sticky: STRING_OPTION, keepsValuesOf: STRING_OPTION }),
   is: '{ sticky: key }',
 })
 

@@ -1,3 +1,4 @@
+import { warnOnce } from '../common/warn-once.ts'
 import { warnOfFailedDelivery } from '../protocol/delivery-warning.ts'
 import { createSessionExpiredError } from '../session/pending-calls.ts'
 import type { Channel } from './channel.ts'
@@ -29,6 +30,8 @@ export class SessionCheck {
    * `#lastSession`. This separate record ensures that the next two-way call still throws.
    */
   readonly #lastTwoWaySession = new LastSession()
+  #lastChannel: Channel | null = null
+  #hasWarnedOfSplit = false
 
   constructor(name: string, instances: Instances) {
     this.#interface = name
@@ -41,6 +44,7 @@ export class SessionCheck {
    * warning instead of throwing.
    */
   checkCall(channel: Channel): boolean {
+    this.#warnIfSplit(channel)
     const hasSession = this.#hasSession(channel)
     const mustThrow = hasSession && this.#lastTwoWaySession.differsFrom(channel)
     if (hasSession && !mustThrow && this.#lastSession.differsFrom(channel)) this.#warn()
@@ -51,6 +55,7 @@ export class SessionCheck {
 
   /** Warns if a one-way call has been made in a new session. */
   checkOnewayCall(channel: Channel): void {
+    this.#warnIfSplit(channel)
     if (this.#lastSession.differsFrom(channel)) {
       // `#hasSession` can be false merely because a new daemon does not provide the interface yet. Do not
       // record the new session then, so that a later call can still detect the loss of the old session
@@ -69,6 +74,23 @@ export class SessionCheck {
   #hasSession(channel: Channel): boolean {
     const { hasSeveral, inSession } = this.#instances
     return !hasSeveral && (inSession ?? channel.meta(this.#interface)?.session === true)
+  }
+
+  /**
+   * Warns if a proxy that balances calls leaves a connected service that holds state for it. That includes an
+   * interface that has gained sessions since it was located.
+   */
+  #warnIfSplit(channel: Channel): void {
+    const previous = this.#lastChannel
+    if (previous === channel || this.#hasWarnedOfSplit) return
+    this.#lastChannel = channel
+    if (!this.#instances.hasSeveral || !previous?.isConnected) return
+    if (!previous.hasValuesOf(this.#interface) && !previous.meta(this.#interface)?.session) return
+    this.#hasWarnedOfSplit = true
+    warnOnce(
+      `${this.#interface} keeps state in a session at one service, but the same proxy also calls another service, which does not have that state. Provide the interface with sessions: true at every service, and locate it again. If current().session is only a cache, set sessions: false`,
+      { type: 'LookupWarning', code: 'CZMQ_REMOTE_SPLIT_SESSION', key: this.#interface },
+    )
   }
 
   #warn(): void {

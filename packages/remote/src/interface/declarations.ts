@@ -51,6 +51,13 @@ export interface InterfaceOptions {
   version?: string
   /** Whether callers must authenticate. Default: the daemon's policy. */
   authentication?: 'required' | 'never'
+  /**
+   * Whether calls need what earlier calls have stored, as in `current().session`. If true, each proxy stays
+   * with one service, and gets `SessionExpired` if its session is lost. `instance: 'session'` always has that
+   * effect. By default, calls are balanced, and a proxy warns if it leaves stored values behind. `false` turns
+   * that warning off, for values that are only a cache.
+   */
+  sessions?: boolean
   /** Further data about the interface, which callers can read with {@link introspect}. */
   data?: Readonly<Record<string, unknown>>
 }

@@ -47,8 +47,10 @@ async function openInterfaceTarget(
   context: Context,
   services: InterfaceLocator,
 ): Promise<Target> {
-  // A Pyro proxy represents one object, so all of its calls go to the same service
-  const proxy = await context.locate(name, { balance: { sticky: randomUUID() } }).catch((error: unknown) => {
+  // A Pyro proxy represents one object, so all of its calls go to the same service. Without stored values,
+  // it may move to a service that joins. Otherwise a rolling restart would leave the last service unused
+  const balance = { sticky: randomUUID(), keepsValuesOf: name }
+  const proxy = await context.locate(name, { balance }).catch((error: unknown) => {
     // Replace the message, because it may suggest the name of a hidden interface
     throw error instanceof ServiceNotFound || error instanceof ConfigurationError
       ? createUnknownObjectError(name)

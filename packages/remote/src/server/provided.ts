@@ -1,6 +1,7 @@
 import { ConfigurationError } from '../common/errors.ts'
 import { warnIfPromise } from '../common/option-warning.ts'
 import {
+  BOOLEAN_OPTION,
   checkOptions,
   FUNCTION_OPTION,
   OBJECT_OPTION,
@@ -46,6 +47,12 @@ export interface ProvidedInterface {
   readonly version: string | null
   readonly data: Readonly<Record<string, unknown>>
   readonly authentication: InterfaceOptions['authentication']
+  readonly sessions: InterfaceOptions['sessions']
+}
+
+/** Whether a client must make all calls of the interface in one session. */
+export function hasSessions({ mode, sessions }: ProvidedInterface): boolean {
+  return mode === 'session' || sessions === true
 }
 
 /** Options of {@link Daemon.provide}. They take precedence over decorators. */
@@ -68,6 +75,7 @@ const PROVIDE_OPTIONS: OptionSchema<ProvideOptions> = {
   doc: STRING_OPTION,
   instance: true,
   methods: true,
+  sessions: BOOLEAN_OPTION,
   version: STRING_OPTION,
 }
 
@@ -166,7 +174,7 @@ function createNothingExposedError(target: AnyClass): ConfigurationError {
 function provideObject(name: unknown, target: object, options: ProvideOptions): ProvidedInterface {
   if (options.instance !== undefined && options.instance !== 'single')
     throw new ConfigurationError(
-      'An object is shared by all callers. For an instance per session or call, provide a class',
+      'An object is shared by all callers. For an instance per session or call, provide a class. To keep each proxy at one service, set sessions: true',
     )
   const prototype = Object.getPrototypeOf(target) as object | null
   const description = createDescription(name, resolveOptions(prototype, options))
@@ -223,9 +231,19 @@ function checkChoice(name: string, value: unknown, choices: readonly string[]): 
   )
 }
 
-type InterfaceDescription = Pick<ProvidedInterface, 'name' | 'doc' | 'version' | 'data' | 'authentication'>
+type InterfaceDescription = Pick<
+  ProvidedInterface,
+  'name' | 'doc' | 'version' | 'data' | 'authentication' | 'sessions'
+>
 
 function createDescription(name: unknown, declaredOptions: DeclaredOptions): InterfaceDescription {
-  const { doc = '', version = null, data = {}, authentication } = declaredOptions
-  return { name: checkInterfaceName(name ?? declaredOptions.name), doc, version, data, authentication }
+  const { doc = '', version = null, data = {}, authentication, sessions } = declaredOptions
+  return {
+    name: checkInterfaceName(name ?? declaredOptions.name),
+    doc,
+    version,
+    data,
+    authentication,
+    sessions,
+  }
 }

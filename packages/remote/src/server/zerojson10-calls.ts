@@ -17,7 +17,7 @@ import { holdStreams } from '../session/references/held-streams.ts'
 import type { StreamSource } from '../session/streams/stream-source.ts'
 import { checkAttachmentSize, checkJsonSize } from '../transport/fragmentation.ts'
 import type { Session10, SessionTable10 } from './client-sessions.ts'
-import type { ProvidedInterface } from './provided.ts'
+import { hasSessions, type ProvidedInterface } from './provided.ts'
 import type { Provider } from './provider.ts'
 
 const EMPTY_FRAME = Buffer.alloc(0)
@@ -85,11 +85,11 @@ export class ZeroJson10Calls {
 
   #findOrCreateSession(
     { sessionId }: Request10,
-    { mode }: ProvidedInterface,
+    provided: ProvidedInterface,
     caller: Caller,
   ): Session10 | undefined {
     if (sessionId !== undefined) return this.#sessions.find(sessionId, caller)
-    return mode === 'session' ? this.#sessions.create(caller) : undefined
+    return hasSessions(provided) ? this.#sessions.create(caller) : undefined
   }
 
   async #invoke(

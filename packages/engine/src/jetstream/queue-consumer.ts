@@ -51,9 +51,9 @@ export class QueueConsumer {
   /** Creates the consumer if it is missing, or replaces it if it is ahead of the stream that `prepareStream` returns. */
   async prepare(prepareStream: () => Promise<StreamInfo>): Promise<void> {
     this.problem = UNCHECKED
-    const { state } = await prepareStream()
-    const { config, delivered } = await this.#findOrCreate()
-    this.problem = delivered.stream_seq > state.last_seq ? await this.#replaceIfAhead(config) : null
+    const stream = await prepareStream()
+    const info = await this.#findOrCreate()
+    this.problem = isAhead(info, stream) ? await this.#replaceIfAhead(info.config) : null
   }
 
   #getDefaults(): Partial<ConsumerConfig> {
@@ -85,16 +85,6 @@ export class QueueConsumer {
     }
   }
 
-  /** Reads the consumer before the stream, because a task may be stored and delivered between the two requests. */
-  async #isAhead(): Promise<boolean> {
-    const { delivered } = await this.getInfo()
-    const { config, cluster, state } = await this.#getStreamInfo()
-    const isAhead = delivered.stream_seq > state.last_seq
-    // Without a leader, a server may have responded from an outdated copy
-    if (isAhead && config.num_replicas > 1 && !cluster?.leader) throw new Error('its stream has no leader')
-    return isAhead
-  }
-
   /**
    * The stream keeps its tasks, and their records prevent a second run (see delivery.ts).
    *
@@ -103,7 +93,8 @@ export class QueueConsumer {
   async #replaceIfAhead(config: ConsumerConfig): Promise<string | null> {
     const { taskStream, consumer } = this.#names
     try {
-      if (!(await this.#isAhead())) return null
+      // Read the consumer before the stream, because a task may be stored and delivered between the two requests
+      if (!isAhead(await this.getInfo(), await this.#getStreamInfo())) return null
       await this.#connection.callApi(`CONSUMER.DELETE.${taskStream}.${consumer}`)
       await this.#findOrCreate(config)
       this.#warn('Its consumer was replaced. Run unfinished batches again, unless their map is running')
@@ -123,6 +114,11 @@ export class QueueConsumer {
       `has lost the end of the stream ${this.#names.taskStream}, as can happen if the server crashes. ${advice}`,
     )
   }
+}
+
+/** With replicas, the positions prove nothing: one server may deliver a task before the stream's leader counts it. */
+function isAhead({ delivered }: ConsumerInfo, { config, state }: StreamInfo): boolean {
+  return config.num_replicas === 1 && delivered.stream_seq > state.last_seq
 }
 
 /** While the server deletes a consumer, its response may contain neither the info nor an error. */

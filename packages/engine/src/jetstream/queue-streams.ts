@@ -52,10 +52,11 @@ export class QueueStreams {
 
   /**
    * Whether a task may be stored without `awaitConsumer`. New tasks would hide that the consumer is ahead of the
-   * stream (see queue-consumer.ts), and must not overtake the writes that are waiting.
+   * stream (see queue-consumer.ts), and must not overtake the writes that are waiting. A replicated stream is not checked.
    */
   get acceptsTasks(): boolean {
-    return this.consumer.problem === null && this.#restoring === null
+    const isReplicated = (this.#known.get(this.#names.taskStream)?.config.num_replicas ?? 1) > 1
+    return isReplicated || (this.consumer.problem === null && this.#restoring === null)
   }
 
   /** Whether the server may remove an old task to make room for a new one. */

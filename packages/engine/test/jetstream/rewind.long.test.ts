@@ -27,16 +27,15 @@ const ITEMS = range(200)
 
 const twice = (value: number) => 2 * value
 
-/** Makes the server's responses describe a replicated stream without a leader, while `isActive()`. Lengths stay the same. */
-async function* hideLeader(chunks: AsyncIterable<Buffer>, isActive: () => boolean): AsyncGenerator<Buffer> {
+/** Makes the server's responses describe a replicated stream, if `isActive`. Lengths stay the same. */
+async function* claimReplicas(chunks: AsyncIterable<Buffer>, isActive: boolean): AsyncGenerator<Buffer> {
   let rest = ''
   for await (const chunk of chunks) {
     const text = rest + chunk.toString('latin1')
     const end = text.lastIndexOf('\n') + 1
     let lines = text.slice(0, end)
     rest = text.slice(end)
-    if (isActive())
-      lines = lines.replaceAll('"num_replicas":1', '"num_replicas":3').replaceAll('"leader"', '"former"')
+    if (isActive) lines = lines.replaceAll('"num_replicas":1', '"num_replicas":3')
     yield Buffer.from(lines, 'latin1')
   }
 }
@@ -167,31 +166,20 @@ describeWithNats('a JetStreamQueue whose server has lost its last writes to the 
     deepEqual(await queue.results('a').toArray(), ITEMS.map(twice))
   })
 
-  it('opens while the stream has no leader, but keeps the consumer and stores no task until it has one', async () => {
-    const isAhead = await rewindAndRestart(await prepareRewind(0))
+  it('keeps the consumer of a replicated stream, whose leader may merely be slow', async () => {
+    await rewindAndRestart(await prepareRewind(0))
     const { created } = await getConsumer()
-    let isLeaderHidden = true
     const forwarder = new Forwarder(nats.address)
     forwarder.through = (direction) =>
-      Duplex.from((chunks: AsyncIterable<Buffer>) =>
-        hideLeader(chunks, () => direction === 'toClient' && isLeaderHidden),
-      )
+      Duplex.from((chunks: AsyncIterable<Buffer>) => claimReplicas(chunks, direction === 'toClient'))
     const servers = `127.0.0.1:${portOf(await forwarder.start())}`
     try {
       await using queue = await JetStreamQueue.open({ ...FULL, servers, replicas: 1, timeout: 60_000 })
-      const submitted = queue.submit(twice, ITEMS, { id: 'a' })
-      if (isAhead) {
-        await warnings.expect(/is waiting: its consumer cannot be checked \(its stream has no leader\)/)
-        equal((await manage(({ streams }) => streams.info(STREAM))).state.messages, 0)
-      }
+      equal(await queue.submit(twice, ITEMS, { id: 'a' }), ITEMS.length)
       deepEqual([(await getConsumer()).created, listLosses()], [created, []])
-      isLeaderHidden = false
-      equal(await submitted, ITEMS.length)
-      equal(listLosses().length, Number(isAhead))
     } finally {
       forwarder.close()
     }
-    await runBatch('a', ITEMS)
   })
 
   it('lets many programs open the queue at once', async () => {

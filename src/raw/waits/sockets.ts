@@ -3,16 +3,19 @@ import type { Callable } from '../binding/declaration.ts'
 import { native } from '../binding/native.ts'
 import * as zmq from '../generated/constants.ts'
 import {
+  blockingListeners,
   callInSlices,
   callWithShortTimeout,
   isInterruptible,
   MUST_WAIT,
+  noteBlocking,
   shouldRetry,
   timeoutOf,
 } from '../io/interruptible.ts'
 import { poll } from '../io/poll.ts'
 import { typeOf } from '../io/socket-state.ts'
 import { lastErrno, setErrno } from '../library/errno.ts'
+import { enforcingServers } from '../threads/zap-servers.ts'
 import type { Pointer } from '../types.ts'
 import { ZFRAME_DONTWAIT } from './first-attempts.ts'
 import { waitIgnoringEarlierSignals } from './timeouts.ts'
@@ -76,10 +79,14 @@ function createWaitWrapper(
   { socketAt = 0, dontwait = 0, failure = -1, parses = false }: WaitOptions = {},
 ): Wrapper {
   const isBlocking = (args: unknown[]) => dontwait === 0 || (Number(args[args.length - 1]) & dontwait) === 0
+  // Other calls keep an authenticator's clients waiting, because a program may make them between two settings
+  const waitsForClient = (args: unknown[]) =>
+    option === zmq.RCVTIMEO && enforcingServers.has(args[socketAt] as Pointer) && isBlocking(args)
   const wait = (call: Callable, args: unknown[]) => {
     const attempt = () => call(...args)
     const socket = isBlocking(args) && native.zsock_resolve(args[socketAt] as Pointer)
     if (!socket) return retryWhileInterrupted(attempt)
+    if (waitsForClient(args)) noteBlocking()
     // The timeout of a thread-safe socket must not be shortened, because that would affect other threads that
     // use the socket
     const isShared = THREAD_SAFE_TYPES.includes(typeOf(socket))
@@ -89,6 +96,7 @@ function createWaitWrapper(
   const inOneCall: Wrapper =
     (call) =>
     (...args) => {
+      if (blockingListeners.size > 0 && waitsForClient(args)) noteBlocking()
       const result: unknown = call(...args)
       return (result === -1 || result === null) && shouldRetry(result) ? wait(call, args) : result
     }

@@ -1,4 +1,4 @@
-import { deepEqual, equal, match, rejects } from 'node:assert/strict'
+import { deepEqual, doesNotMatch, equal, match, rejects } from 'node:assert/strict'
 import type { ConfigureOptions } from '../../src/index.ts'
 import { fixedScript, itConcurrently, type Script, withScript } from '../bed/scripted.ts'
 import { captureWarnings } from '../bed/warnings.ts'
@@ -172,6 +172,20 @@ describe('configure', () => {
       deepEqual(await collectTypedLines(foreign, 'eos', [[[], {}]]), ['show configuration sessions']),
     )
     match(warnings.join(), /The pending trial commit "late" was not confirmed/)
+  })
+
+  it('warns of a save among the lines only if the change remains unsaved', async () => {
+    const outputs = { write: 'Copy completed successfully.' }
+    const warn = async (name: string, lines: string[], options: ConfigureOptions = {}): Promise<string> => {
+      const platform = { ...(platforms[name] as Platform), outputs }
+      const calls: Calls = [[[...lines, 'write memory'], options]]
+      const run = async () => void (await collectTypedLines(buildScript(platform), platform.driver, calls))
+      return (await captureWarnings(run)).join('\n')
+    }
+    match(await warn('EOS', ['line 1', 'end']), /has not saved this change.* to configure$/m)
+    match(await warn('EOS', ['line 1'], { confirm: 5 }), /has not saved this change.* to confirm$/m)
+    equal(await warn('EOS', ['line 1', 'commit']), '')
+    doesNotMatch(await warn('IOS XR', ['line 1']), /has not saved/)
   })
 
   it('rejects the combination of confirm and save with a TypeError', async () =>

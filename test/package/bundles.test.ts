@@ -5,6 +5,22 @@ import { dirname, join } from 'node:path'
 
 const PACKAGES = join(import.meta.dirname, '../../packages')
 
+describe('the bundle of czmq', () => {
+  it('keeps the name of each exported class', () => {
+    const program = `
+      const classes = Object.entries(await import('czmq')).filter(([name, value]) => /^[A-Z]/.test(name) && value.prototype)
+      console.log(JSON.stringify(classes.map(([name, value]) => [name, value.name])))`
+    const options = { cwd: PACKAGES, encoding: 'utf8' } as const
+    const { stdout } = spawnSync(process.execPath, ['--input-type=module', '-e', program], options)
+    const names = JSON.parse(stdout) as [exported: string, own: string][]
+    assert.ok(names.length > 20)
+    assert.deepEqual(
+      names.filter(([exported, own]) => exported !== own),
+      [],
+    )
+  })
+})
+
 for (const name of ['remote', 'engine', 'device'])
   describe(`the bundle of @czmq/${name}`, () => {
     it('keeps the name of each exported class', async () => {

@@ -5,13 +5,15 @@ import type { Pointer } from '../../raw/types.ts'
 import { SocketType } from '../socket-types.ts'
 import type { ReadAhead } from './read-ahead.ts'
 
-const { Subscriber, XSubscriber, Router, Reply, Stream, Dish, Server, Peer, Pair, Channel } = SocketType
+// If a constant had the name of a class, the bundler would rename that class, as in `Router2`
+const { Subscriber: SUB, XSubscriber: XSUB, Router: ROUTER, Reply: REP, Stream: STREAM } = SocketType
+const { Dish: DISH, Server: SERVER, Peer: PEER, Pair: PAIR, Channel: CHANNEL } = SocketType
 
 /** The socket types for which reading `ZMQ_EVENTS` makes libzmq prefetch the next message's first frame. */
-const PEEKING_TYPES: readonly number[] = [Subscriber, XSubscriber, Router, Reply, Stream, Dish]
+const PEEKING_TYPES: readonly number[] = [SUB, XSUB, ROUTER, REP, STREAM, DISH]
 
 /** The socket types that send each message to one particular peer, and wait if that peer's queue is full. */
-const PEER_BOUND_TYPES: readonly number[] = [Router, Stream, Server, Peer, Pair, Channel]
+const PEER_BOUND_TYPES: readonly number[] = [ROUTER, STREAM, SERVER, PEER, PAIR, CHANNEL]
 
 /** The members of a receiver that {@link EventReader} uses. */
 export interface MessageStore {
@@ -65,7 +67,7 @@ export class EventReader {
 
   /** Whether a REP socket has read a request from libzmq that the program has not received yet. */
   get holdsRequest(): boolean {
-    return this.#type === Reply && this.store?.hasMessage === true
+    return this.#type === REP && this.store?.hasMessage === true
   }
 
   /**
@@ -79,9 +81,7 @@ export class EventReader {
     // socket type alone. The result may be wrong, as for a full Router with `mandatory`, but the next send
     // then detects the full queue
     processCommands(this.#pointer)
-    return this.#type === Subscriber || this.#type === Dish || this.#type === Reply
-      ? POLLIN
-      : POLLIN | POLLOUT
+    return this.#type === SUB || this.#type === DISH || this.#type === REP ? POLLIN : POLLIN | POLLOUT
   }
 
   #readFromLibzmq(): number {
@@ -103,7 +103,7 @@ export class EventReader {
    */
   processWhileIdle(): boolean {
     if (!this.#peeks) return releaseEndedPipes(this.#pointer)
-    const mustFreeIds = (this.#type === Router || this.#type === Reply) && this.mayListen && !this.hasHandover
+    const mustFreeIds = (this.#type === ROUTER || this.#type === REP) && this.mayListen && !this.hasHandover
     if (mustFreeIds && (!this.mayBreakMessages || this.store?.readAhead.mayStore)) this.read()
     return processCommands(this.#pointer)
   }
@@ -119,9 +119,9 @@ export class EventReader {
    * clients wait, and a bound Pair or Channel rejects its next peer permanently.
    */
   get storesAtOnce(): boolean {
-    if (this.#type === Pair || this.#type === Channel)
+    if (this.#type === PAIR || this.#type === CHANNEL)
       return this.mayListen && !this.store?.readAhead.hasReducedMark
-    return this.#type === Stream || this.#type === Server || this.#type === Peer
+    return this.#type === STREAM || this.#type === SERVER || this.#type === PEER
   }
 
   /**
@@ -129,7 +129,7 @@ export class EventReader {
    * event when a peer with a full queue disconnects.
    */
   get hidesSendErrors(): boolean {
-    return this.#type === Router
+    return this.#type === ROUTER
   }
 
   /** If libzmq has prefetched the first frame of a message, reads and stores that whole message. */

@@ -1,17 +1,15 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Duplex } from 'node:stream'
 import { type JetStreamManager, jetstreamManager } from '@nats-io/jetstream'
 import { connect } from '@nats-io/transport-node'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
-import { Forwarder } from '../../../../test/helpers/forwarder.ts'
-import { portOf } from '../../../../test/helpers/port.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { Engines } from '../../src/index.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'
 import { collect, range } from '../items.ts'
 import { describeWithNats, Nats } from './nats.ts'
+import { openRewrittenLink } from './rewritten-link.ts'
 import { collectWarnings } from './warnings.ts'
 
 const STREAM = 'czmq-jobs-tasks'
@@ -26,19 +24,6 @@ const LOST_COUNT = 5
 const ITEMS = range(200)
 
 const twice = (value: number) => 2 * value
-
-/** Makes the server's responses describe a replicated stream, if `isActive`. Lengths stay the same. */
-async function* claimReplicas(chunks: AsyncIterable<Buffer>, isActive: boolean): AsyncGenerator<Buffer> {
-  let rest = ''
-  for await (const chunk of chunks) {
-    const text = rest + chunk.toString('latin1')
-    const end = text.lastIndexOf('\n') + 1
-    let lines = text.slice(0, end)
-    rest = text.slice(end)
-    if (isActive) lines = lines.replaceAll('"num_replicas":1', '"num_replicas":3')
-    yield Buffer.from(lines, 'latin1')
-  }
-}
 
 describeWithNats('a JetStreamQueue whose server has lost its last writes to the task stream', function () {
   this.timeout(120_000)
@@ -169,17 +154,17 @@ describeWithNats('a JetStreamQueue whose server has lost its last writes to the 
   it('keeps the consumer of a replicated stream, whose leader may merely be slow', async () => {
     await rewindAndRestart(await prepareRewind(0))
     const { created } = await getConsumer()
-    const forwarder = new Forwarder(nats.address)
-    forwarder.through = (direction) =>
-      Duplex.from((chunks: AsyncIterable<Buffer>) => claimReplicas(chunks, direction === 'toClient'))
-    const servers = `127.0.0.1:${portOf(await forwarder.start())}`
-    try {
-      await using queue = await JetStreamQueue.open({ ...FULL, servers, replicas: 1, timeout: 60_000 })
-      equal(await queue.submit(twice, ITEMS, { id: 'a' }), ITEMS.length)
-      deepEqual([(await getConsumer()).created, listLosses()], [created, []])
-    } finally {
-      forwarder.close()
-    }
+    using link = await openRewrittenLink(nats, (lines, direction) =>
+      direction === 'toClient' ? lines.replaceAll('"num_replicas":1', '"num_replicas":3') : lines,
+    )
+    await using queue = await JetStreamQueue.open({
+      ...FULL,
+      servers: link.servers,
+      replicas: 1,
+      timeout: 60_000,
+    })
+    equal(await queue.submit(twice, ITEMS, { id: 'a' }), ITEMS.length)
+    deepEqual([(await getConsumer()).created, listLosses()], [created, []])
   })
 
   it('lets many programs open the queue at once', async () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { curveKeyPair, Gossip } from '../../src/index.ts'
+import { collectWarnings } from '../helpers/warnings.ts'
 import { freeAddress } from '../sockets/ends.ts'
 
 describe('a gossip node:', () => {
@@ -7,6 +8,30 @@ describe('a gossip node:', () => {
     using node = new Gossip()
     node.publish('key', 'value')
     assert.equal(node.status(), 1)
+  })
+
+  const { publicKey, secretKey } = curveKeyPair()
+  for (const options of [
+    { zapEnforceDomain: true },
+    { certificate: { publicKey, secretKey }, allow: [publicKey] },
+    { curveServer: true, curveSecretKey: secretKey },
+    { plainServer: true },
+  ]) {
+    const names = Object.keys(options).join(', ')
+    it(`Gossip warns once that it ignores ${names}`, async () => {
+      const warnings = await collectWarnings(() => {
+        for (const name of ['first', 'second']) new Gossip({ name, ...options }).close()
+      })
+      assert.deepEqual(
+        warnings.map(({ code, message }) => [code, message.split('. ')[0]]),
+        [['CZMQ_IGNORED_ARGUMENT', `Gossip ignores these options: ${names}`]],
+      )
+    })
+  }
+
+  it('Gossip does not warn of its own options', async () => {
+    const options = { name: 'hub', keys: { publicKey, secretKey }, zapDomain: 'gossip' }
+    assert.deepEqual(await collectWarnings(() => new Gossip(options).close()), [])
   })
 
   it('inproc bypasses the keys of a Gossip', async () => {

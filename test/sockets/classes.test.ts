@@ -333,7 +333,17 @@ describe('Router', () => {
 
   it('drops messages for an unknown peer', async () => {
     using router = new Router()
-    await router.send(['nobody', 'x'])
+    using known = new Dealer({ routingId: 'known' })
+    using late = new Dealer({ routingId: 'late' })
+    const endpoint = await router.bind(address)
+    for (const dealer of [known, late]) {
+      await router.send(['late', 'dropped'])
+      dealer.connect(endpoint)
+      await dealer.send('hello')
+      await router.receive(wait)
+    }
+    for (const id of ['known', 'late']) await router.send([id, 'delivered'])
+    for (const dealer of [known, late]) assert.deepEqual(texts(await dealer.receive(wait)), ['delivered'])
   })
 
   for (const [title, routingId] of [

@@ -1,10 +1,20 @@
 import assert from 'node:assert/strict'
-import { Dealer, Pair, Publisher, Pull, Push, Request, Router } from '../../src/sockets/classes/index.ts'
+import {
+  Dealer,
+  Pair,
+  Publisher,
+  Pull,
+  Push,
+  Request,
+  Router,
+  Subscriber,
+} from '../../src/sockets/classes/index.ts'
 import { Core } from '../../src/sockets/io/core.ts'
 import type { MessageLike } from '../../src/sockets/io/sender.ts'
 import { absentPeer } from '../helpers/absent.ts'
 import { runChild } from '../helpers/child.ts'
 import { chooseRounds } from '../helpers/rounds.ts'
+import { until } from '../helpers/until.ts'
 import { closeAll, codeOf, freeAddress, join, nextIteration, open, transports, upTo } from './ends.ts'
 
 /** Returns a socket without a reader, which accepts only `most` messages. */
@@ -316,8 +326,14 @@ describe('send', () => {
 
   it('drops messages that have no subscriber', async () => {
     const publisher = open(new Publisher())
-    await publisher.bind('tcp://127.0.0.1:*')
-    for (const _ of upTo(2000)) await publisher.send('x')
+    const address = await publisher.bind('tcp://127.0.0.1:*')
+    for (const _ of upTo(2000)) await publisher.send('dropped')
+    const subscriber = open(new Subscriber())
+    subscriber.subscribe()
+    subscriber.connect(address)
+    // A Publisher does not report when the subscription has arrived
+    await until(() => publisher.send('delivered').then(() => subscriber.readable))
+    assert.equal(String(await subscriber.receive()), 'delivered')
   })
 
   it('waits until a PAIR has a peer', async () => {

@@ -16,6 +16,7 @@ const WORKAROUND_TESTS = [
   'test/sockets/closing-order.long.test.ts',
   'test/sockets/differential/many.long.test.ts',
   'test/sockets/failed-exit.long.test.ts',
+  'test/zctx/endings/bound.long.test.ts',
 ]
 
 /** Returns the files above, and all long tests that use `isPatched`. */

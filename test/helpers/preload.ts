@@ -5,6 +5,15 @@ import { skipUnlessLinux } from './linux.ts'
 import { skipWithout } from './skip.ts'
 import { hasCompiler } from './tools.ts'
 
+/** Delays each wake-up of libzmq's threads, as on a busy machine. Node waits with a different function. */
+export const SLOW_THREADS = `
+  #include <sys/epoll.h>
+  #include <unistd.h>
+  int epoll_wait(int poller, struct epoll_event *events, int size, int timeout) {
+    usleep(2000);
+    return epoll_pwait(poller, events, size, timeout, NULL);
+  }`
+
 /**
  * Compiles C functions that replace those of the C library, and returns the environment for a child process
  * that uses them. Skips the current test without Linux or a compiler.

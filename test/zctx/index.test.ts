@@ -229,6 +229,15 @@ describe('zctx', () => {
     assert.throws(() => zctx.shadowZmqCtx(1 as unknown as Pointer), { code: 'ERR_INVALID_ARG_TYPE' })
   })
 
+  it('leaves the linger of a socket unchanged by bind, even if that fails', () => {
+    const socket = zsocket.new(context, PUSH)
+    zsocket.setLinger(socket, 1234)
+    zsocket.bind(socket, 'inproc://linger')
+    assert.equal(zsocket.linger(socket), 1234)
+    assert.throws(() => zsocket.bind(socket, 'inproc://linger'), { code: 'EADDRINUSE' })
+    assert.equal(zsocket.linger(socket), 1234)
+  })
+
   it('closes a PUSH socket on destroy, as in the documented example', () => {
     const sender = zsocket.new(context, PUSH)
     zctx.destroy(context)

@@ -1,18 +1,9 @@
 import assert from 'node:assert/strict'
 import { C, type Pointer, type Zgossip, zgossip, zmq, zpoller, zsock, zstr } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
-import { preload } from '../helpers/preload.ts'
+import { preload, SLOW_THREADS } from '../helpers/preload.ts'
 import { Random } from '../helpers/random.ts'
 import { chooseRounds } from '../helpers/rounds.ts'
-
-/** Delays each wake-up of libzmq's threads, as on a busy machine. Node waits with a different function. */
-const SLOW_THREADS = `
-  #include <sys/epoll.h>
-  #include <unistd.h>
-  int epoll_wait(int poller, struct epoll_event *events, int size, int timeout) {
-    usleep(2000);
-    return epoll_pwait(poller, events, size, timeout, NULL);
-  }`
 
 /** Tests with CZMQ's own nodes, and with peers that violate the protocol. */
 describe('a zgossip node', () => {

@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { Context, curveClient, curveKeyPair, curveServer, Pull, Push } from '../../src/index.ts'
+import { describeIf } from '../helpers/skip.ts'
+import { hasAddon } from '../helpers/tools.ts'
 import { collectWarnings } from '../helpers/warnings.ts'
 import { closeAll, nextEvent, open, upTo } from '../sockets/ends.ts'
 
 const [service, oldService, ada] = [curveKeyPair(), curveKeyPair(), curveKeyPair()]
 
-describe('a CURVE server that connects', () => {
+describeIf('the addon', hasAddon)('a CURVE server that connects', () => {
   let context: Context
   let server: Push
 

@@ -109,6 +109,7 @@ export function measureStrings(): Promise<string> {
     czmq: nodeProgram('namespaces.ts', 'zstr'),
     'czmq, raw functions': nodeProgram('namespaces.ts', 'raw'),
     ...withBase('base', nodeProgram('namespaces.ts', 'zstr')),
+    ...withBase('base, raw functions', nodeProgram('namespaces.ts', 'raw')),
   }
   return tabulate(LAYOUT, ROLES, (role) => compareFlows(all, role, SIZES['32 B']))
 }

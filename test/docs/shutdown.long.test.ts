@@ -67,6 +67,9 @@ describeOnLinux('the recommended shutdown of a pipeline', () => {
 
   it('names the tasks that are not confirmed in time, and fails', async () => {
     const { code, stdout, stderr } = await run(['SIGTERM'], '7')
-    assert.deepEqual({ code, stdout, stderr }, { code: 1, stdout: '', stderr: '1 unconfirmed, with the ids 7\n' })
+    assert.deepEqual(
+      { code, stdout, stderr },
+      { code: 1, stdout: '', stderr: '1 unconfirmed, with the ids 7\n' },
+    )
   })
 })

@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { type Duplex, Transform } from 'node:stream'
+import { setImmediate } from 'node:timers'
 import { portOf } from './port.ts'
 
 export type Direction = 'toBackend' | 'toClient'
@@ -68,11 +69,30 @@ export class Forwarder {
 
   #forward(source: Socket, destination: Socket, direction: Direction): void {
     this.#sockets.add(source)
+    deferWriteErrors(source)
     source.on('error', () => destination.destroy()).on('close', () => this.#sockets.delete(source))
     const stream = this.through(direction, destination)
     if (stream) source.pipe(stream).pipe(destination)
     else source.pipe(destination)
   }
+}
+
+type WriteCallback = (error?: Error | null) => void
+
+/**
+ * Lets a socket read its pending input before a failed write destroys it. Otherwise, a write to a peer that has
+ * just closed would discard that peer's last messages, which a ZeroMQ socket would still receive.
+ */
+function deferWriteErrors(socket: Socket): void {
+  const write = socket._write.bind(socket)
+  const writev = socket._writev?.bind(socket)
+  const finish = (done: WriteCallback, error?: Error | null): void => {
+    // The event loop polls for input between the two immediates
+    if (error) setImmediate(() => setImmediate(done, error))
+    else done()
+  }
+  socket._write = (chunk, encoding, done) => write(chunk, encoding, (error) => finish(done, error))
+  if (writev) socket._writev = (chunks, done) => writev(chunks, (error) => finish(done, error))
 }
 
 /** Creates a stream for {@link Forwarder.through} that replaces each chunk. A promise delays later chunks, too. */

@@ -3,11 +3,13 @@ import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { type Direction, Forwarder } from './forwarder.ts'
+import { describeOnLinux } from './linux.ts'
 import { portOf } from './port.ts'
 
-describe('the TCP forwarder of the tests', () => {
+// Other systems may discard the unread input of a connection that is reset
+describeOnLinux('the TCP forwarder of the tests', () => {
   for (const direction of ['toClient', 'toBackend'] as const)
-    it(`forwards the last bytes of a peer that has closed, although a write ${direction} fails`, async () => {
+    it(`forwards the last bytes of a closed peer, although a write to it fails (${direction})`, async () => {
       const server = createServer().listen(0, '127.0.0.1')
       await once(server, 'listening')
       const forwarder = new Forwarder(`tcp://127.0.0.1:${(server.address() as AddressInfo).port}`)

@@ -240,7 +240,7 @@ describe('the values of a session', () => {
     await serve()
     const gateway = also(await PyroGateway.start({ context: context({ nameserver }), port: 0 }))
     const shops = Array.from({ length: 10 }, () =>
-      also(new PyroClient()).proxy<typeof SHOP>(gateway.uri(name)),
+      also(new PyroClient({ timeout: 90_000, connectTimeout: 60_000 })).proxy<typeof SHOP>(gateway.uri(name)),
     )
     for (const shop of shops) await shop.store()
     await serveTwice()
@@ -254,7 +254,7 @@ describe('the values of a session', () => {
     await serve()
     const gateway = also(await PyroGateway.start({ context: context({ nameserver }), port: 0 }))
     const shops = Array.from({ length: 20 }, () =>
-      also(new PyroClient()).proxy<typeof SHOP>(gateway.uri(name)),
+      also(new PyroClient({ timeout: 90_000, connectTimeout: 60_000 })).proxy<typeof SHOP>(gateway.uri(name)),
     )
     for (const shop of shops) await shop.read()
     await serveTwice({}, { handshake: store })

@@ -81,7 +81,7 @@ type WriteCallback = (error?: Error | null) => void
 
 /**
  * Lets a socket read its pending input before a failed write destroys it. Otherwise, a write to a peer that has
- * just closed would discard that peer's last messages, which a ZeroMQ socket would still receive.
+ * just closed would discard that peer's last messages.
  */
 function deferWriteErrors(socket: Socket): void {
   const write = socket._write.bind(socket)

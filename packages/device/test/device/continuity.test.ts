@@ -15,6 +15,17 @@ describe('after a session has ended', () => {
       equal(host.mode, 'privileged')
     }))
 
+  it('the next command logs in again, although the last reply was the [OK] of a save', () => {
+    const outputs = { 'write memory': 'Building configuration...\n[OK]', 'show clock': 'noon' }
+    const script = fixedScript('r1#', outputs, { configure: 'r1(config)#', end: 'r1#' })
+    return withScript(script, { driver: 'cisco-ios' }, async ({ host, hangUp, typed }) => {
+      await host.configure(['ip routing'], { save: true })
+      equal(typed.at(-1), 'write memory')
+      await hangUp()
+      equal(await host('show clock'), 'noon')
+    })
+  })
+
   for (const driver of ['cisco-ios', 'common'])
     it(`a command meant for config mode rejects with ConnectionLost and is not sent: ${driver}`, () =>
       withScript(router, { driver }, async ({ host, hangUp, typed }) => {

@@ -82,23 +82,26 @@ describeNeeding(['ssh'], 'exec() with shell: false', () => {
 
   /** Runs `long`, and takes its output only after ssh has disconnected. */
   function readLate(host: Device, server: PasswordServer) {
-    const counts = { received: 0 }
+    let written = 0
     const stdout = new Writable({
-      write: (bytes: Buffer, _, done) => {
-        counts.received += bytes.length
-        void server.left().then(() => done())
-      },
+      write: (bytes: Buffer, _, done) =>
+        void server.left().then(() => {
+          written += bytes.length
+          done()
+        }),
     })
-    return { counts, call: host.exec('long', { ...BARE, stdout }) }
+    // A call can fail while bytes still wait in the stream
+    const countReceived = () => written + stdout.writableLength
+    return { countReceived, call: host.exec('long', { ...BARE, stdout }) }
   }
 
   it('fails with the number of bytes that ssh has dropped, and logs in again for the next call', async () => {
     const server = await startServer()
     const host = connect(placeOf(server))
-    const { counts, call } = readLate(host, server)
+    const { countReceived, call } = readLate(host, server)
     const { name, message, delivered } = await failureOf(call)
     deepEqual([name, delivered], ['ConnectionLost', 'unknown'])
-    match(message, new RegExp(`status 0, .* dropped ${LONG_BYTES - counts.received} bytes .* 'ssh2'`))
+    match(message, new RegExp(`status 0, .* dropped ${LONG_BYTES - countReceived()} bytes .* 'ssh2'`))
     equal((await host.exec('stay', BARE)).text, 'noon')
   })
 
@@ -158,9 +161,9 @@ describeNeeding(['ssh'], 'exec() with shell: false', () => {
       deepEqual(await captureWarnings(() => host.exec('stay', BARE)), [])
       // The report depends on when ssh first writes to its proxy, which has exited. And the jump host
       // disconnects before ssh does, so the reader may be in time
-      const { counts, call } = readLate(host, server)
+      const { countReceived, call } = readLate(host, server)
       const reports = await captureWarnings(() => call).catch(String)
-      if (counts.received < LONG_BYTES) match(String(reports), /^ConnectionLost|end may be missing/)
+      if (countReceived() < LONG_BYTES) match(String(reports), /^ConnectionLost|end may be missing/)
       deepEqual(gate.forwarded, [`127.0.0.1:${server.port}`])
     })
 

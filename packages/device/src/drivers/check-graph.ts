@@ -1,6 +1,6 @@
 import type { Rule } from '../session/machine.ts'
 import type { Mode, Step } from '../session/modes.ts'
-import { type FieldError, validateLine, validatePattern } from './check-rules.ts'
+import { type FieldError, validateLine, validatePattern, validateRecord } from './check-rules.ts'
 
 const RESERVED_STATES = ['connecting', 'login', 'learning', 'other']
 const MODE_FIELDS = ['prompt', 'to', 'shell', 'above']
@@ -18,6 +18,7 @@ export function* validateModes(modes: Readonly<Record<string, Mode>>, start?: st
       yield [`${field}.${unknown}`, `is not a field of a mode. Valid fields: ${MODE_FIELDS.join(', ')}`]
     yield* validatePrompt(`${field}.prompt`, mode.prompt)
     if (mode.above !== undefined) yield* validatePattern(`${field}.above`, mode.above)
+    yield* validateRecord(`${field}.to`, mode.to)
     for (const [to, step] of Object.entries(mode.to ?? {})) {
       if (!names.includes(to))
         yield [`${field}.to.${to}`, `leads to a mode that does not exist. Valid modes: ${names.join(', ')}`]
@@ -61,7 +62,7 @@ function* findDeadEnds(modes: Readonly<Record<string, Mode>>): Iterable<FieldErr
   const [first = ''] = Object.keys(modes)
   const next = (mode: string) => Object.keys(modes[mode]?.to ?? {})
   const reached = findReachable([first], next)
-  for (const [name, { to = {} }] of Object.entries(modes)) {
+  for (const [name, { to }] of Object.entries(modes)) {
     // A mode that cannot be reached from the first mode is still valid, because a session may start there.
     // But every mode needs a path back to the first mode
     const leadsToFirstMode = findReachable([name], next).has(first)
@@ -70,7 +71,7 @@ function* findDeadEnds(modes: Readonly<Record<string, Mode>>): Iterable<FieldErr
     if (!leadsToFirstMode)
       yield [
         `modes.${name}.to`,
-        `has no way back to the mode ${first}${Object.keys(to).length > 0 ? '' : ', nor to any other'}`,
+        `has no way back to the mode ${first}${Object.keys(to ?? {}).length > 0 ? '' : ', nor to any other'}`,
       ]
   }
 }

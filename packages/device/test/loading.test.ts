@@ -1,5 +1,6 @@
 import { deepEqual, notDeepEqual } from 'node:assert/strict'
 import { execFile } from 'node:child_process'
+import { basename } from 'node:path'
 import { promisify } from 'node:util'
 
 /** The native code that a process has loaded after an import. */
@@ -8,7 +9,7 @@ async function listLoadedNativeCode(entry: string): Promise<string[]> {
   const { stdout } = await promisify(execFile)(process.execPath, ['-e', program, entry], {
     cwd: import.meta.dirname,
   })
-  return (JSON.parse(stdout) as string[]).filter((each) => /\.node$|czmq|zmq|sodium/.test(each))
+  return (JSON.parse(stdout) as string[]).filter((each) => /\.node$|czmq|zmq|sodium/.test(basename(each)))
 }
 
 describe('programs that import @czmq/device', () => {

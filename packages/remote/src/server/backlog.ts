@@ -70,6 +70,11 @@ export class Backlog {
     this.#countRunning = countRunning
   }
 
+  /** The routing ids of the connections that have queued messages. */
+  get routingIds(): Buffer[] {
+    return this.#queues.routingIds
+  }
+
   /** Handles or queues the messages of one read. */
   add(messages: readonly IncomingMessage[], hasMore: boolean, waited: number): void {
     const now = performance.now()

@@ -37,6 +37,10 @@ export class ConnectionQueues {
   readonly #byId = new Map<string, Fifo<QueuedMessage>>()
   readonly #roundRobin = new Fifo<{ id: string; queue: Fifo<QueuedMessage> }>()
 
+  get routingIds(): Buffer[] {
+    return [...this.#byId.keys()].map((each) => Buffer.from(each, 'latin1'))
+  }
+
   push(waiting: QueuedMessage): void {
     const id = waiting.message.frames[0]?.toString('latin1') ?? ''
     const queue = this.#byId.get(id) ?? new Fifo()

@@ -72,7 +72,9 @@ for (const { name, options } of TRANSPORTS)
       assert.match((await failureAt(`ipc://${folder()}/missing`)).message, /No service responds at .*ENOENT/)
       const { message } = await failureAt(await plainServer((socket) => socket.destroy()))
       assert.match(message, /a forwarder without a service/)
-      assert.doesNotMatch(message, /key/)
+      // Only the direct transport can rule out a daemon with a certificate
+      if (name === 'direct') assert.doesNotMatch(message, /key/)
+      else assert.match(message, /behind it\. Or the daemon has a certificate, so its key is needed/)
     })
 
     it("rejects with ServiceNotAvailable if the peer is a web server or echoes the client's own bytes", async () => {

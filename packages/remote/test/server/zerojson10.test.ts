@@ -23,7 +23,7 @@ import {
   ServiceNotAvailable,
   SessionExpired,
 } from '../../src/index.ts'
-import { SessionTable10 } from '../../src/server/client-sessions.ts'
+import { SessionTable10 } from '../../src/server/zerojson10-sessions.ts'
 import { freeAddress } from '../helpers/address.ts'
 import { deferred, useFixtures } from '../helpers/fixtures.ts'
 import { findPython, Program } from '../helpers/programs.ts'

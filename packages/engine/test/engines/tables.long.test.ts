@@ -11,6 +11,10 @@ describeWith('pandas', hasPackage('pandas'), 'Table conversion in Python engines
   before(async () => {
     pythons = await Engines.start({ language: 'python', count: 1, env: { TZ: 'America/New_York' } })
     engine = pythons.at(0) as Engine
+    // Fails a test in which our own code makes a call that numpy or pandas will remove
+    await engine.execute(
+      'import warnings\nwarnings.filterwarnings("error", category=DeprecationWarning, module="czmq_engine")',
+    )
     await engine.execute(
       'import numpy as np, pandas as pd\nsales = pd.DataFrame({"city": ["b", "a", "b"], "n": [1, 2, 4]})',
     )

@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { join, resolve } from 'node:path'
+import { STAT_OPTIONS } from '../common/stat-options.ts'
 import { readInventoryFile } from './file-text.ts'
 import { expandGlob } from './glob.ts'
 import { inventoryError, type Row, type Source } from './source.ts'
@@ -54,5 +55,7 @@ function resolveInclude(pattern: string): string[] {
   const path = pattern
     .replace(/\$\{(\w+)\}/g, (all, name: string) => process.env[name] ?? all)
     .replace(/^~(?=\/)/, homedir)
-  return expandGlob(resolve(join(homedir, '.ssh'), path)).filter((file) => statSync(file).isFile())
+  return expandGlob(resolve(join(homedir, '.ssh'), path)).filter((file) =>
+    statSync(file, STAT_OPTIONS).isFile(),
+  )
 }

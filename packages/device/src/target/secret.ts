@@ -3,6 +3,7 @@ import { closeSync, openSync, readSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { cutAtKey, describeKeyAsPath, isKeyContent } from '../common/key-content.ts'
+import { STAT_OPTIONS } from '../common/stat-options.ts'
 import { SecretMissing } from './errors.ts'
 
 /** An opaque secret string that never appears in logs, errors, inspection output or JSON. */
@@ -124,9 +125,9 @@ async function readSecretFile(path: string): Promise<string> {
 }
 
 function peekFile(path: string): string | undefined {
-  const status = statSync(path)
+  const status = statSync(path, STAT_OPTIONS)
   if (!status.isFile() || status.size > MAX_PEEK_BYTES) return undefined
-  const [fd, bytes] = [openSync(path, 'r'), Buffer.alloc(status.size)]
+  const [fd, bytes] = [openSync(path, 'r'), Buffer.alloc(Number(status.size))]
   try {
     // Read at a position, because on macOS, /dev/stdin shares its offset with later readers
     return stripNewline(bytes.toString('utf8', 0, readSync(fd, bytes, { position: 0 })))

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { until } from '../../../../test/helpers/until.ts'
+import { collectWarnings } from '../../../../test/helpers/warnings.ts'
 import { type CallLogEntry, callLog, invoke, type Remote } from '../../src/index.ts'
 import { useFixtures } from '../helpers/fixtures.ts'
 
@@ -58,5 +59,22 @@ describe('callLog, when stack traces are not sent to callers', () => {
       ],
     )
     assert.match(entries[1]?.stack ?? '', THIS_FILE_FRAME)
+  })
+})
+
+describe('callLog, when its function rejects', () => {
+  const { daemon: start, context } = useFixtures()
+
+  it('warns, and fails no call', async () => {
+    const daemon = await start()
+    daemon.use(callLog(() => Promise.reject(new Error('The disk is full'))))
+    daemon.provide('com.foo.stock', { price: () => 42 })
+    const proxy = context().connect<Stock>(daemon.address, 'com.foo.stock')
+
+    const warnings = await collectWarnings(async () => assert.equal(await proxy.price({}), 42))
+    assert.deepEqual(
+      warnings.map(({ code, message }) => [code, message]),
+      [['CZMQ_REMOTE_LOG_FAILED', 'callLog could not write an entry: Error: The disk is full']],
+    )
   })
 })

@@ -27,6 +27,11 @@ describe("the gateway's HTTP handling", () => {
     return { status: response.status, value: await response.json(), headers: response.headers }
   }
 
+  it('keeps an idle connection for longer than the 60 s for which proxies reuse it', async () => {
+    const { headers } = await post('[1]', { 'content-type': 'application/json' })
+    assert.equal(headers.get('keep-alive'), 'timeout=65')
+  })
+
   it('responds to HEAD like GET, without a body', async () => {
     for (const path of ['', 'services', 'call/com.foo.x/echo?value=hello', 'call/com.foo.x/count']) {
       const [head, get] = await Promise.all(

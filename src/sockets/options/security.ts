@@ -51,7 +51,8 @@ export interface SecurityOptions {
   set curveSecretKey(value: string | Uint8Array | null)
   /**
    * The server's public key: 40 characters of Z85; `null` by default; it cannot be unset.
-   * Only for clients: setting it makes the socket a client, even after `curveServer`.
+   * Only for clients: setting it makes the socket a client, even after `curveServer`. A client also needs
+   * `curvePublicKey` and `curveSecretKey`.
    *
    * C: `ZMQ_CURVE_SERVERKEY`
    */

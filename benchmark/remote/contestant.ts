@@ -2,6 +2,10 @@
 export interface Client {
   /** Makes one call, which returns the sum of two numbers. */
   add(a: number, b: number): Promise<number>
+  /** Like {@link add}, for a method whose arguments have schemas. */
+  addChecked?(a: number, b: number): Promise<number>
+  /** Makes one call, in which the server calls the client back `count` times. Resolves to the number received. */
+  callbacks?(count: number): Promise<number>
   /** Calls `add(index, 1)` `count` times as a batch, and resolves to the results. */
   batch?(count: number): Promise<number[]>
   /** Makes `count` one-way calls, and resolves to their number when the server has received them all. */

@@ -6,6 +6,7 @@ import { type Client, type Contestant, load, PROXY_COUNT, WORK_TIME_MS } from '.
 
 interface Bench {
   add(a: number, b: number): number
+  notify(listener: () => unknown, count: number): Promise<void>
   fire(): void
   fired(count: number): Promise<number>
   count(to: number): Generator<number>
@@ -22,12 +23,24 @@ const { batch, call, Context, Daemon, oneway } = await load<typeof Remote>(
   process.env.CZMQ_REMOTE ?? '@czmq/remote',
 )
 
+/** A schema without a library, whose size and speed would change the results. */
+const NUMBER: Remote.Schema<number> = {
+  '~standard': {
+    version: 1,
+    vendor: 'benchmark',
+    validate: (value) => (typeof value === 'number' ? { value } : { issues: [{ message: 'not a number' }] }),
+  },
+}
+
 function makeBench(): Bench {
   let fires = 0
   let expected = Number.POSITIVE_INFINITY
   const all = new EventTarget()
   return {
     add: (a, b) => a + b,
+    async notify(listener, count) {
+      for (let each = 0; each < count; each++) await listener()
+    },
     fire() {
       if (++fires === expected) all.dispatchEvent(new Event('all'))
     },
@@ -63,6 +76,7 @@ class RemoteClient implements Client {
   readonly #com: Remote.Context
   readonly #address: string
   readonly #bench: Remote.Remote<Bench>
+  #checked: Remote.Remote<Pick<Bench, 'add'>> | undefined
 
   constructor(address: string, options: Options) {
     this.#com = new Context({ timeout: 60_000, ...options, ...certificateOf('client') })
@@ -72,6 +86,17 @@ class RemoteClient implements Client {
 
   add(a: number, b: number): Promise<number> {
     return this.#bench.add(a, b)
+  }
+
+  addChecked(a: number, b: number): Promise<number> {
+    this.#checked ??= this.#com.connect<Pick<Bench, 'add'>>(this.#address, 'checked')
+    return this.#checked.add(a, b)
+  }
+
+  async callbacks(count: number): Promise<number> {
+    let received = 0
+    await this.#bench.notify(() => void received++, count)
+    return received
   }
 
   batch(count: number): Promise<number[]> {
@@ -118,6 +143,8 @@ export const createContestant = (options: Options): Contestant => ({
   async serve(address) {
     const daemon = await Daemon.start({ address, ...options, ...certificateOf('server') })
     daemon.provide('bench', makeBench())
+    const schema = { args: [NUMBER, NUMBER] }
+    daemon.provide('checked', { add: (a: number, b: number) => a + b }, { methods: { add: { schema } } })
     for (let each = 0; each < PROXY_COUNT; each++)
       daemon.provide(`many.m${each}`, { add: (a: number, b: number) => a + b })
     return keys ? `${daemon.address}#${readFileSync(`${keys}/server.z85`, 'utf8')}` : daemon.address

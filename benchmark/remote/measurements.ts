@@ -105,6 +105,14 @@ export const ALL_ROWS: Record<string, Measurement> = {
   'one-way calls': withClient(
     (client) => client.oneway && (async (count) => check(await client.oneway?.(count), count)),
   ),
+  [`calls with schemas, ${IN_FLIGHT} in flight`]: withClient(
+    (client) => client.addChecked && inFlight(IN_FLIGHT, (index) => client.addChecked?.(index, 1)),
+    CALL_PLAN,
+  ),
+  'sequential callbacks': withClient(
+    (client) => client.callbacks && (async (count) => check(await client.callbacks?.(count), count)),
+    CALL_PLAN,
+  ),
   'attachments over IPC': { ...attachments, usesIpc: true },
   [`calls of ${PROXY_COUNT} proxies, ${IN_FLIGHT} in flight`]: withClient((client) => {
     const adders = client.adders?.(PROXY_COUNT)

@@ -102,7 +102,8 @@ function computeThroughput(messages: number, bytes: number, milliseconds: number
 async function measureRoundTrips(opened: OpenedSocket, { count, size, timeout = -1 }: BenchOptions) {
   const message = Buffer.alloc(size)
   const waitOptions = { timeout, signal: interruption }
-  const [sender, receiver] = [asSender(opened), asReceiver(opened)]
+  const sender = asSender(opened)
+  const receiver = asReceiver(opened)
   const times = new Float64Array(count)
   // The first round trip is not measured, because it waits for the connection
   for (let index = -1; index < count; index++) {

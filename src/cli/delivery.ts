@@ -77,12 +77,14 @@ async function flush(opened: OpenedSocket, linger: number): Promise<string | nul
     return null
   }
   if (socket.closed) return peers.reason
+
   // Make the process fail if data is still undelivered at exit. A publisher with a finite linger is exempt,
   // because publishers are expected to drop messages for slow subscribers
   if (!isPublisher(socket) || linger === MAX_LINGER_MS)
     (Context as LossHook)[FAIL_ON_LOSS]?.(
       `czmq: timed out: a peer has not read the last messages; ${describeRisk(opened)}\n`,
     )
+
   socket.linger = linger
   const start = performance.now()
   await closeAndWait(opened)

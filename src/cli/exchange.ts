@@ -56,8 +56,10 @@ export async function sendAndReceive(
   const opened = await createSocket(type, endpoints, { ...options, sends: true })
   const routed = type === 'router'
   const { rate, ...receiveOptions } = options
+
   await withSocket(opened, process.stdout, options, async (tally) => {
     await awaitPeers(opened, options)
+
     const sentTally = new ProgressCounter()
     let isInputSent = false
     // Sending normally needs no timeout of its own, because it stops when receiving times out. With
@@ -66,12 +68,14 @@ export async function sendAndReceive(
     const sent = sendAll(opened, readMessages(options, routed), { rate, timeout }, sentTally).then(() => {
       isInputSent = true
     })
+
     const received = receiveAll(opened, selectFormat(options, routed), receiveOptions, tally).catch(
       (error: unknown) => {
         const isInputLeft = !isInputSent && sentTally.messages > 0 && !process.stdin.isTTY
         throw error instanceof ReaderGone && isInputLeft ? unsentInputError() : error
       },
     )
+
     // Stop once enough messages have arrived, even if input remains. A failure in either direction ends both
     await Promise.race([received, sent.then(() => received)])
     if (options.count === 0) await sent

@@ -31,6 +31,7 @@ export async function monitor(endpoints: readonly string[], options: MonitorOpti
     throw new UsageError(
       `a ${type} socket would consume messages meant for other peers; use --take to allow that`,
     )
+
   const targets = resolveEndpoints(endpoints, options, false)
   const socket = SOCKET_TYPES[type].make()
   const { events } = socket
@@ -39,6 +40,7 @@ export async function monitor(endpoints: readonly string[], options: MonitorOpti
     if (options.maxMessageSize !== undefined) socket.maxMessageSize = options.maxMessageSize
     await applySecurity(socket, options)
     await attach(socket, targets)
+
     for (let seen = 0; seen < count; seen++) {
       const event = await explainTimeoutWith(
         events.receive({ timeout, signal: interruption }),

@@ -87,6 +87,7 @@ async function openProxySocket(
     allowExposed: options.allowExposed,
     certificate: isSecure(end, options) ? options.certificate : undefined,
   }
+
   try {
     const endpoints = resolveEndpoints([endpoint], {}, true)
     return await setUpSocket(SOCKET_TYPES[type].make(), endpoints, {

@@ -37,21 +37,27 @@ async function requestAll(
   tally: ProgressCounter,
 ): Promise<void> {
   if (count === 0) return
-  const [socket, throttle] = [asSender(opened), createRateLimiter(rate)]
+
+  const socket = asSender(opened)
+  const throttle = createRateLimiter(rate)
   const waitOptions = { timeout, signal: interruption }
   let isReaderGone = false
+
   for await (const message of messages) {
     if (isReaderGone) throw unsentInputError()
     if (throttle) await throttle()
+
     await explainTimeout(opened, socket.send(message, waitOptions))
     const answer = await explainTimeout(opened, asReceiver(opened).receive(waitOptions))
     tally.add(answer)
+
     try {
       await print(format.encode(answer))
     } catch (error) {
       if (!(error instanceof ReaderGone)) throw error
       isReaderGone = true
     }
+
     if (tally.messages >= count) return
   }
 }
@@ -76,6 +82,7 @@ async function replyToAll(
   const format = selectFormat(options)
   const nextReply = createReplySource(options)
   const throttle = createRateLimiter(rate)
+
   while (tally.messages < count) {
     const received = await explainTimeout(
       opened,
@@ -83,6 +90,7 @@ async function replyToAll(
     )
     tally.add(received)
     await print(format.encode(received))
+
     if (throttle) await throttle()
     const answer = await nextReply(received)
     if (answer === null) return

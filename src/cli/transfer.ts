@@ -45,11 +45,14 @@ export async function sendAll(
   tally: ProgressCounter,
 ): Promise<void> {
   if (count === 0) return
+
   const socket = asSender(opened)
   const throttle = createRateLimiter(rate)
+
   for await (const message of messages) {
     if (throttle) await throttle()
     if (isSignalCheckDue()) await checkSignals()
+
     try {
       opened.peers.throwIfRejected()
       if (!socket.trySend(message))
@@ -60,6 +63,7 @@ export async function sendAll(
       if (error instanceof NoPeerLeft && opened.linger === 0) return
       throw error
     }
+
     tally.add(message)
     if (++opened.sent.messages >= count) return
   }

@@ -42,7 +42,8 @@ export function toBitPrefix(range: Range): string {
 /** The eight numbers of an IPv6 address without an interface. */
 function parseIpv6(address: string): number[] {
   const [head = '', tail] = withHexadecimalTail(address).split('::')
-  const [first, last] = [parseGroups(head), parseGroups(tail ?? '')]
+  const first = parseGroups(head)
+  const last = parseGroups(tail ?? '')
   const gap = tail === undefined ? 0 : 8 - first.length - last.length
   return [...first, ...Array<number>(gap).fill(0), ...last]
 }

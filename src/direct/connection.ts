@@ -171,8 +171,10 @@ export class Connection {
       if (!(error instanceof ProtocolError)) throw error
       this.#endReason = error
     }
+
     if (this.#decoder.pings.length > 0) this.#sendPongs()
     if (!this.#isReady) this.#continueHandshake()
+
     const { messages } = this.#decoder
     this.#decoder.messages = []
     if (messages.length > 0) this.#spinner?.onMessage()
@@ -180,6 +182,7 @@ export class Connection {
       this.#updateHandshakeTimer(messages)
     if (this.#isReady && !this.#closed && (messages.length > 0 || this.#waitedMs > 0))
       this.#events.received(messages, this.#waitedMs)
+
     if (this.#endReason !== null) this.#fail(this.#endReason)
     return messages.length
   }

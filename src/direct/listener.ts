@@ -19,7 +19,8 @@ const ERROR_DELAY_MS = 50
 export function isPerConnectionError(errno: number): boolean {
   const { ECONNABORTED, EINTR, EPROTO, ENETDOWN, ENOPROTOOPT, EHOSTUNREACH, EOPNOTSUPP, ENETUNREACH } =
     constants.errno
-  const [ENONET, EHOSTDOWN] = [64, 112]
+  const ENONET = 64
+  const EHOSTDOWN = 112
   const networkErrors = [ENETDOWN, ENETUNREACH, ENONET, EHOSTDOWN, EHOSTUNREACH]
   return [ECONNABORTED, EINTR, EPROTO, ENOPROTOOPT, EOPNOTSUPP, ...networkErrors].includes(errno)
 }

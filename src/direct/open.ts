@@ -78,6 +78,7 @@ function requireReactor(): Reactor {
 
 function checkOpened(socket: NativeSocket | number, syscall: string, endpoint: Endpoint): NativeSocket {
   if (typeof socket !== 'number') return socket
-  const [code, address] = [getSystemErrorName(socket) as ErrorCode, formatEndpoint(endpoint)]
+  const code = getSystemErrorName(socket) as ErrorCode
+  const address = formatEndpoint(endpoint)
   throw new CzmqError(code, `${syscall} ${code} ${address}`, { errno: -socket, syscall, address })
 }

@@ -74,12 +74,14 @@ export function watchHandshakes(
   address: string,
 ): void {
   if (!readInteger(socket, MECHANISM) || !isOwnedSocket(handle)) return
+
   const source = sourceOf(handle)
   const known = statesBySource.get(source)
   if (address.startsWith('inproc:')) {
     if (known) noteInproc(known)
     return
   }
+
   const role = isServer(socket) ? WATCH_ROLE.connectingServer : WATCH_ROLE.client
   if (role === WATCH_ROLE.connectingServer && action === 'bind') return
   const entry = known ?? createEntry(source, role, WARNING_DELAY_MS[isAsync ? 'asynchronous' : 'blocking'])
@@ -101,16 +103,19 @@ function createEntry(source: Source, role: WatchRole, warningDelay: number): Wat
     reader: null,
   }
   statesBySource.set(source, entry)
+
   source.beforeClose = () => {
     if (entry.role === WATCH_ROLE.client && entry.handshake === 'rejected') {
       if (hasOnePeer(entry.attachment)) writeInteger(source.socket, LINGER, 0)
       else entry.handshake = 'pending'
     }
+
     entry.lastLinger = readInteger(source.socket, LINGER) ?? 0
     if (entry.lastLinger !== 0) entry.reader?.awaitHandshakes()
     endWatch(entry)
     if (source.pair !== null && entry.handshake === 'pending' && entry.lastLinger !== 0) delayClose(entry)
   }
+
   return entry
 }
 

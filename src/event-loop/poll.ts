@@ -80,14 +80,17 @@ function watch(descriptor: number, onReady: () => void): Watcher {
 function updateWatcher(self: WatcherState): void {
   if (self.started) addStarted(self)
   else removeStarted(self)
+
   const wanted = self.started && self.referenced
   if (wanted) referencedWatchers.add(self)
   else referencedWatchers.delete(self)
+
   if (polledWatchers) {
     if (wanted && !polledWatchers.has(self)) wake()
     else if (referencedWatchers.size === 0) wake()
     return
   }
+
   if (referencedWatchers.size === 0) clearTimeout(pauseTimer)
   if (wanted && !isPollScheduled) {
     isPollScheduled = true
@@ -132,15 +135,18 @@ function startPoll(): void {
   isPollScheduled = false
   clearTimeout(pauseTimer)
   if (polledWatchers || referencedWatchers.size === 0) return
+
   const [wakeEnd] = wakePipe()
   const members = [...referencedWatchers]
   const descriptors = [wakeEnd, ...members.map((each) => each.descriptor)]
+
   const { inPool, milliseconds } = poolUser().begin()
   if (inPool) {
     polledWatchers = new Set(members)
     descriptorCalls().poll(descriptors, milliseconds, (ready) => notifyReady(members, ready))
     return
   }
+
   const ready = descriptorCalls().pollNow(descriptors)
   if (ready.includes(true)) notifyReady(members, ready)
   else pauseTimer = setTimeout(resumeAfterPause, milliseconds)

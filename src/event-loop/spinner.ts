@@ -12,8 +12,9 @@ const INITIAL_ATTEMPTS = 3
  * the thread occasionally loses a time slice.
  */
 const MAX_SAVED_MS = 10
-/** A pause lasts `PAUSE_FACTOR` times as long as the wait that caused it, up to `MAX_PAUSE_MS`. */
-const [PAUSE_FACTOR, MAX_PAUSE_MS] = [32, 1000]
+/** A pause lasts this many times as long as the wait that caused it, up to `MAX_PAUSE_MS`. */
+const PAUSE_FACTOR = 32
+const MAX_PAUSE_MS = 1000
 /**
  * If yielding the core takes longer than this, another thread has had a whole time slice. Sleeping would then
  * be faster than spinning, so the wait counts as failed.
@@ -75,7 +76,8 @@ export class Spinner {
 
   /** Ends the wait, because a message has arrived. */
   onMessage(): void {
-    const [wait, now] = [this.#wait, monotonicTime()]
+    const wait = this.#wait
+    const now = monotonicTime()
     if (wait && now < wait.start + this.#limit) this.#recordHit()
     else if (wait) this.#recordMiss(wait)
     const pause = this.#pause

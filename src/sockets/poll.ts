@@ -166,6 +166,7 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
         void member.readiness.waitForBudget().then(() => this.#serve())
         break
       }
+
       this.#candidates.shift()
       if (member.readiness.readable) {
         member.readiness.takeBudget()

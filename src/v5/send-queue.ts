@@ -80,7 +80,8 @@ export class SendQueue implements Backlog {
 
   #sendAppended(message: unknown, callback: Callback | undefined): void {
     this.append(message, callback)
-    const [frames, callbacks] = [this.#frames, this.#callbacks]
+    const frames = this.#frames
+    const callbacks = this.#callbacks
     this.#frames = []
     this.#callbacks = []
     const callAll: Callback = (...outcome) => {

@@ -248,12 +248,14 @@ function reportOutcome<S extends EmitterSocket>(
   }
   const fail = (error: Error): unknown =>
     callback ? callback.call(socket, error) : socket.emit('error', error)
+
   const state: State = Reflect.get(socket, STATE)
   const finish = (report: () => void): void =>
     queueMicrotask(() => {
       state.pendingCalls--
       report()
     })
+
   state.pendingCalls++
   call.then(
     () => finish(succeed),

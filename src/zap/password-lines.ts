@@ -68,6 +68,7 @@ export function readPasswordLines(
   // Check the encoding and the control characters once for the whole buffer. Most files have no such
   // problems, and checking line by line would take longer than the parsing itself
   const clean = { text: isUtf8(lines), controls: !lines.includes(0) && !lines.includes(CR) }
+
   let number = first
   for (let start = 0; start < lines.length; number++) {
     const found = lines.indexOf(LF, start)
@@ -103,6 +104,7 @@ function findLineProblem(
   if (equals === start) return 'no user before "="'
   if (equals - start > MAX_CREDENTIAL_LENGTH || end - equals - 1 > MAX_CREDENTIAL_LENGTH)
     return `a user or password of more than ${MAX_CREDENTIAL_LENGTH} bytes, which PLAIN cannot send`
+
   if (!clean.text && !isUtf8(lines.subarray(start, end)))
     return 'not UTF-8, so a client that sends UTF-8 is refused; save the file as UTF-8'
   if (
@@ -114,6 +116,7 @@ function findLineProblem(
     return 'whitespace around the user or the password, which counts as part of it'
   if (!clean.controls && hasNulOrCr(lines.subarray(start, end)))
     return 'a control character, which counts as part of the user or the password'
+
   const isQuoted = hasQuotes(lines, start, equals) || hasQuotes(lines, equals + 1, end)
   return isQuoted ? 'quotes around the user or the password, which count as part of it' : null
 }

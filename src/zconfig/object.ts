@@ -42,17 +42,21 @@ export function toObject(self: Zconfig): ConfigValue {
   const top = pointer(self)
   const drafts = new Map<Item, PendingItem>([[top, createPendingItem(top)]])
   const order: PendingItem[] = [drafts.get(top) as PendingItem]
+
   for (const { item, parent } of descendants(top)) {
     const draft = createPendingItem(item)
     const owner = drafts.get(parent) as PendingItem
+
     owner.items ??= new Map()
     const name = C.zconfig_name(item) ?? ''
     const sameName = owner.items.get(name)
     if (sameName) sameName.push(draft)
     else owner.items.set(name, [draft])
+
     drafts.set(item, draft)
     order.push(draft)
   }
+
   return buildValues(order, self.owner === null)
 }
 

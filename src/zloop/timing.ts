@@ -34,6 +34,7 @@ export function timer<Arg = void>(
   const milliseconds = integer('delay', delay, 0)
   const left = integer('times', times, 0)
   const call = checkHandler(handler)
+
   if (reactor.maxTimers > 0 && reactor.schedule.timerCount >= reactor.maxTimers)
     throw new CzmqError(
       'ENOBUFS',
@@ -42,6 +43,7 @@ export function timer<Arg = void>(
         syscall: 'zloop_timer',
       },
     )
+
   const id = scheduleCall(reactor, { delay: milliseconds, left, isTicket: false }, (id) =>
     call(self, id, arg as Arg),
   )

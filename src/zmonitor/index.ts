@@ -103,11 +103,13 @@ function create(socket: AnySocket, ...extra: unknown[]): Zmonitor {
       'zmonitor.new(socket), then zmonitor.listen and zmonitor.start',
     )
   socketOf(socket, 'socket')
+
   const source = sourceOf(socket)
   const pair = openPair(source)
   sources.set(pair, source)
   const self = adopt(zmonitorKind, pair, socket.owner)
   states.set(self, { socket, mask: 0, started: false, ended: false, verbose: false })
+
   const pipe: CommandPipe<Zmonitor> = new CommandPipe(self, COMMANDS, {
     receive: (flags) => (pipe.isUsedAsActor ? receiveString(self, flags) : undefined),
     flush: () => dropPartialEvent(self),
@@ -201,15 +203,18 @@ function receiveString(self: Zmonitor, flags: number): ActorFrame | null {
     state.unreadValue = null
     return { data: Buffer.from(unreadValue), hasMore: true }
   }
+
   const data = receiveBytes(pointer(self), flags)
   if (data === null) return handleFailedReceive('zmq_msg_recv')
   state.unreadValue = undefined
   if (unreadValue === null) return { data, hasMore: false }
+
   const event = noteEvent(state, decodeEvent([data]))
   if (event) {
     state.unreadValue = String(event.value)
     return { data: Buffer.from(event.event), hasMore: true }
   }
+
   C.zsock_flush(pointer(self))
   setErrno(constants.errno.EAGAIN)
   return null

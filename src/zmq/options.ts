@@ -47,8 +47,10 @@ export function getsockopt(socket: AnySocket, option: number, ...extra: unknown[
   checkOutputs('value = zmq.getsockopt(socket, option)', option, extra)
   const pointer = socketOf(socket, 'socket')
   const checked = integer('option', option)
+
   const domainName = checked === ZAP_DOMAIN ? domainNames.get(pointer) : undefined
   if (domainName) return Buffer.from(`${domainName.read()}\0`)
+
   const value = Buffer.alloc(4096)
   for (const capacity of BUFFER_SIZES) {
     const size: Ref<number> = [capacity]
@@ -87,11 +89,13 @@ export function setsockopt(
   const checked = integer('option', option)
   const data =
     typeof value === 'string' && takesText(checked) ? Buffer.from(value) : copyOf(bytes('value', value))
+
   if (UNSAFE_OPTIONS.includes(checked))
     throw invalidValue('option', 'can abort the process; set it through C.zmq_setsockopt')
   checkSocketType(pointer, checked)
   checkNumberRange(checked, data)
   if (checked === SUBSCRIBE || checked === UNSUBSCRIBE) refuseLongSubscription('value', data)
+
   if (writeOption(pointer, checked, 'value', data) === -1) throw failure('zmq_setsockopt')
 }
 

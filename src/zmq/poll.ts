@@ -106,18 +106,21 @@ export function poll(items: Pollable[], timeout: number, ...extra: unknown[]): n
 function pollAll(items: Pollable[], timeout: unknown): number {
   const given: [Pollable, Snapshot][] = []
   for (const each of items) given.push([each, takeSnapshot(each, `items[${given.length}]`)])
+
   const limit = milliseconds('timeout', timeout)
   if (given.length === 0 && limit === -1)
     throw invalidValue('timeout', 'must not be -1 if there are no items, because the call would never return')
   const maxItems = openFilesLimit()
   if (given.length > maxItems)
     throw outOfRange('items.length', `at most ${maxItems}, the limit of open files`, given.length)
+
   const polled = given.map(([, item], index) => toNativeItem(item, `items[${index}]`))
   const wait = (slice: number) => pollItems(polled, slice)
   const ready = waitInterruptibly(limit, wait, (count) => count === 0)
   // After an interrupt, `waitInterruptibly` returns either 0 or -1, and errno is EINTR in both cases
   const isInterrupted = ready <= 0 && lastErrno() === constants.errno.EINTR
   if (ready === -1 && !isInterrupted) throw failure('zmq_poll')
+
   given.forEach(([item], index) => {
     item.revents = isInterrupted ? 0 : (polled[index]?.revents ?? 0)
   })

@@ -53,8 +53,10 @@ export function bind(self: Zsock, address: string, ...extra: unknown[]): number 
   const pointer = zsockPointer(self)
   const checked = checkedEndpoint('address', address)
   const socket = socketOf(self, 'self')
+
   const numeric = withNumericHost(socket, checked)
   const range = parsePortRange('address', numeric)
+
   const bindOnce = (tried: string): number => {
     const port = C.zsock_bind(pointer, '%s', tried)
     if (port === -1) throw bindFailure('zsock_bind', socket, checked, tried)

@@ -57,9 +57,11 @@ export class BeaconCore {
       this.#listener.keepAlive(waiting)
       this.#updateOwnerReference()
     })
+
     const links = findLinks(place.interface, place.group)
     if (links.length === 0) throw noInterfaceError(place)
     warnOfLoopbackBroadcast(links)
+
     this.#listener = new Listener(
       place.port,
       place.group,
@@ -67,6 +69,7 @@ export class BeaconCore {
       (error) => this.#fail(asCzmqError(error)),
     )
     if (this.#failure) throw this.#failure
+
     this.#refreshTimer = setInterval(() => this.#refreshLinks(), REFRESH_INTERVAL_MS).unref()
     this.#openLinks(links)
   }

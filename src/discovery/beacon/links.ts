@@ -36,9 +36,11 @@ export function findLinks(wanted: string, group: string | null): Link[] {
   const all = Object.entries(listInterfaces()).flatMap(([name, addresses = []]) =>
     sortLinkLocalLast(addresses).map((each) => ({ ...each, name })),
   )
+
   const selector = resolveIndex(wanted, all)
   const usable = all.filter((each) => each.family === family && (group || canBroadcast(each)))
   const matching = usable.filter((each) => isWanted(selector, each))
+
   if (selector === ALL_INTERFACES)
     return matching
       .filter((each) => each === matching.find((other) => isSameNetwork(each, other)))
@@ -46,6 +48,7 @@ export function findLinks(wanted: string, group: string | null): Link[] {
         ...createLink(each, group, [each]),
         isPrimary: each === matching.find(({ name }) => name === each.name),
       }))
+
   const chosen = selector === '' ? chooseDefault(matching, all) : matching[0]
   if (!chosen) return []
   // Include aliases such as eth0:1, which Linux lists as separate interfaces
@@ -143,6 +146,7 @@ function createLink(
       isPrimary: true,
     }
   }
+
   return {
     name,
     address,

@@ -15,7 +15,8 @@ import { bindTo, setOptions } from './socket-set-up.ts'
  */
 export function bindEarly(context: Pointer<'zctx_t'>, control: string, warn: (text: string) => void): void {
   const address = `${control}.early-binding`
-  const [front, back] = [C.zsocket_new(context, zmq.DEALER), C.zsocket_new(context, zmq.DEALER)]
+  const front = C.zsocket_new(context, zmq.DEALER)
+  const back = C.zsocket_new(context, zmq.DEALER)
   for (const each of [front, back]) closeAtThreadEnd(each)
   const lane = new ProxyLane((errno) => {
     const code = errnoName(errno)
@@ -23,16 +24,19 @@ export function bindEarly(context: Pointer<'zctx_t'>, control: string, warn: (te
     if (code !== 'ETERM')
       warn(`A proxy or gossip thread could not send its test message at startup: ${code}.`)
   })
+
   setOptions(front, { zapDomain: 'x' })
   writeInteger(front, zmq.SNDHWM, 0)
   bindTo(front, address)
   C.zmq_connect(back, address)
   C.zsock_last_endpoint(front)
+
   sendMultipart(back, ['a', 'b'])
   // Use `front` as the source, destination and capture socket. If `back` were the capture socket, the
   // captured copy would arrive at `front` and be forwarded again
   if (eventsOf(front) & zmq.POLLIN) lane.forward(front, front, front)
   receiveMultipart(back)
+
   lane.destroy()
   for (const each of [front, back]) C.zsocket_destroy(context, each)
 }

@@ -61,7 +61,8 @@ function decodePublish(body: Buffer): GossipMessage | null {
   if (rest.length < 4) return null
   const valueSize = rest.readUInt32BE(0)
   if (rest.length < 4 + valueSize + 4) return null
-  const [key, value] = [body.subarray(1, 1 + keySize), rest.subarray(4, 4 + valueSize)]
+  const key = body.subarray(1, 1 + keySize)
+  const value = rest.subarray(4, 4 + valueSize)
   return { type: 'PUBLISH', key, value, version: decodeTrailer(rest.subarray(4 + valueSize + 4)) }
 }
 

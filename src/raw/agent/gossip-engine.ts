@@ -163,6 +163,7 @@ export class GossipEngine implements Engine {
 
   work(): boolean {
     while (receiveMultipart(this.#updates));
+
     const server = this.#server
     let worked =
       server !== null &&
@@ -170,6 +171,7 @@ export class GossipEngine implements Engine {
         const message = decodeFrames(frames)
         if (routingId && message) server.receive(routingId, message)
       })
+
     for (const remote of this.#remotes) {
       remote.maintain()
       const hasReceived = receiveBatch(remote.socket, (frames) => {
@@ -178,6 +180,7 @@ export class GossipEngine implements Engine {
       })
       worked ||= hasReceived
     }
+
     this.#unversioned.release()
     return worked
   }

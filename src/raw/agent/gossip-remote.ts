@@ -168,6 +168,7 @@ export class GossipRemote {
       // Keep the local value, by republishing it with a version above the server's
       store.publish(current, version)
     else store.merge(pair, version, this)
+
     const kept = store.get(pair.key)
     const isKnown = kept?.value.equals(pair.value) && (version === null || version === kept.version)
     if (kept && isKnown) this.#listed.set(nameOf(pair.key), kept.sequence)

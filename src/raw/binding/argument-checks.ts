@@ -46,12 +46,14 @@ function wrapFixedArity(name: string, parameters: readonly Parameter[], call: Ca
         if (more.length > 0) throwTooManyArguments(name, 0)
         return call()
       }
+
     case 1:
       return (first: unknown, ...more: unknown[]) => {
         if (more.length > 0) throwTooManyArguments(name, 1)
         checkArgument(a, first, undefined)
         return call(first)
       }
+
     case 2:
       return (first: unknown, second: unknown, ...more: unknown[]) => {
         if (more.length > 0) throwTooManyArguments(name, 2)
@@ -59,6 +61,7 @@ function wrapFixedArity(name: string, parameters: readonly Parameter[], call: Ca
         checkArgument(b, second, undefined)
         return call(first, second)
       }
+
     case 3:
       return (first: unknown, second: unknown, third: unknown, ...more: unknown[]) => {
         if (more.length > 0) throwTooManyArguments(name, 3)
@@ -67,6 +70,7 @@ function wrapFixedArity(name: string, parameters: readonly Parameter[], call: Ca
         checkArgument(c, third, undefined)
         return call(first, second, third)
       }
+
     default:
       return (first: unknown, second: unknown, third: unknown, fourth: unknown, ...more: unknown[]) => {
         if (more.length > 0) throwTooManyArguments(name, 4)

@@ -85,6 +85,7 @@ export function parseParameters({ prototype, callbacks, variadic, isNative }: De
   const list = prototype.slice(prototype.indexOf('(') + 1, -1)
   if (list === '') return []
   const fixed = list.split(', ').filter((each) => each !== '...')
+
   return fixed.map((each, index) => {
     const [, declared = '', marks = '', name = ''] =
       /^(.*?) ?((?:null_)?(?:memory_|text_|literal_)?)(\w+)$/.exec(each) ?? []
@@ -135,6 +136,7 @@ function isNumber(value: unknown): boolean {
 /** Whether a value is a valid argument of this type. */
 function matchesType(type: number, value: unknown): boolean {
   if (isNullish(value)) return type > NULLABLE
+
   switch (type & (NULLABLE - 1)) {
     case POINTER:
       return isPointer(value)
@@ -197,10 +199,12 @@ function isPollItem(value: unknown): boolean {
 function throwInvalidArgument({ name, type }: Pick<Parameter, 'name' | 'type'>, value: unknown): never {
   const plain = type > NULLABLE ? type - NULLABLE : type
   if (plain === SIZE && isNumber(value)) throw outOfRange(name, 'a non-negative size', value)
+
   if (plain === REFERENCE && isPlainArray(value)) {
     const advice = typeof value[0] === 'string' ? '; a JavaScript string need not be freed' : ''
     throw invalidType(`${name}[0]`, `a C pointer or null${advice}`, value[0])
   }
+
   if (plain === POLL_ITEMS && isPlainArray(value)) {
     const index = value.findIndex((each) => !isPollItem(each))
     throw invalidType(
@@ -209,6 +213,7 @@ function throwInvalidArgument({ name, type }: Pick<Parameter, 'name' | 'type'>, 
       value[index],
     )
   }
+
   throw invalidType(name, `${TYPE_DESCRIPTIONS[plain]}${type > NULLABLE ? ', or null' : ''}`, value)
 }
 

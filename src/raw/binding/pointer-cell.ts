@@ -9,15 +9,18 @@ export function withPointerCell(prototype: string, call: Callable): Callable {
   const parameters = prototype.slice(prototype.indexOf('(') + 1, -1).split(', ')
   const index = parameters.findIndex((each) => each.startsWith('_Inout_ void **'))
   if (index === -1 || index > 1 || parameters.length > 3 || parameters.includes('...')) return call
+
   const cell = new BigUint64Array(1)
   const words = new Uint32Array(cell.buffer)
   const callWith = withArity(parameters.length, call)
   // A callback, such as a frame's destructor, can call the function again while the cell is in use
   let isInUse = false
+
   return (first, second, third) => {
     const ref: unknown = index === 0 ? first : second
     if (isInUse || !Array.isArray(ref) || ref.length !== 1 || typeof ref[0] !== 'bigint')
       return callWith(first, second, third)
+
     cell[0] = ref[0]
     isInUse = true
     try {

@@ -106,6 +106,7 @@ const TYPES_WITHOUT_MODIFIER: Record<string, string> = { c: 'int', s: 'const cha
 function toFormatArguments(name: string, format: unknown, args: unknown[]): TypeValuePairs {
   if (format === null && args.length === 0) return []
   if (typeof format !== 'string') throw invalidType('format', 'a string', format)
+
   const types: string[] = []
   for (const match of format.matchAll(/%([-+ #0]*)(\*|\d+)?(?:\.(\*|\d+))?(hh|h|ll|l|z|j|t)?(.)?/gs)) {
     if (match[5] === '%') continue
@@ -113,12 +114,14 @@ function toFormatArguments(name: string, format: unknown, args: unknown[]): Type
     if (match[3] === '*') types.push('int')
     types.push(requireConversionType(match[4] ?? '', match[5] ?? ''))
   }
+
   if (types.length !== args.length) {
     throw invalidValue(
       'format',
       `of ${name} needs ${types.length} arguments, but got ${args.length}. To pass text unchanged, use the format '%s'`,
     )
   }
+
   return types.flatMap((type, index) => [type, args[index]])
 }
 
@@ -144,6 +147,7 @@ function withOutputReferences(
     const first = fixed - 1
     const refs = args.slice(first).filter((each) => each !== null) as Ref<string>[]
     for (const each of refs) checkReference(each)
+
     const cells = refs.map(() => new BigUint64Array(1))
     const [head, ...rest] = cells
     const result = call(
@@ -151,6 +155,7 @@ function withOutputReferences(
       head ?? null,
       ...toNullTerminatedArguments('void *', rest),
     ) as number
+
     refs.forEach((ref, index) => {
       const pointer = readPointer(cells[index] as BigUint64Array)
       ref[0] = pointer === null ? null : read(pointer)
@@ -321,9 +326,11 @@ function receivePicture(
   const wanted = slots.reduce((sum, slot) => sum + slot.argumentCount, 0)
   if (wanted !== args.length) throw argumentCountError(picture, wanted, args.length)
   for (const each of args) if (each !== null) checkReference(each)
+
   const cells = slots.map((slot) => slot.allocateCells())
   const result = call(self, picture, ...cells.flat().flatMap((cell) => ['void *', cell])) as number
   if (result !== 0) return result
+
   slots
     .flatMap((slot, index) => slot.read(cells[index] ?? []))
     .forEach((value, index) => {

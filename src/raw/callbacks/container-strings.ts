@@ -76,17 +76,20 @@ function withStringArgument({ index, isKey, stored }: Parameter, call: Callable)
   return (...args) => {
     const value: unknown = args[index]
     if (typeof value === 'bigint') return call(...args)
+
     const container = findContainer(args[0])
     if (typeof value !== 'string') {
       if (ArrayBuffer.isView(value) && copiesAsText(container, isKey))
         args[index] = ensureNulTerminated(value)
       return call(...args)
     }
+
     if (isKey && copiesAsText(container, isKey)) return call(...args)
     if (!stored) {
       args[index] = findLiteral(value) ?? value
       return call(...args)
     }
+
     const store = (pointer: Pointer): [unknown, boolean] => {
       args[index] = pointer
       const result = call(...args) as Pointer

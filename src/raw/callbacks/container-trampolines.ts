@@ -90,6 +90,7 @@ function createDuplicatorTrampoline(role: Role): TrampolineGetter {
     if (copy === null && !allowsNull()) throw createResultError('duplicator', 'a C pointer', copy)
     return copy
   }
+
   // Returns a placeholder for the copy after a callback has thrown. discardResult in containers.ts later
   // removes the placeholder from the container
   const substitute = (item: Pointer | null) => {
@@ -98,11 +99,13 @@ function createDuplicatorTrampoline(role: Role): TrampolineGetter {
       operation.hasUncopiedItem = true
       return null
     }
+
     if (item && /_(load|refresh)$/.test(operation.name)) return duplicateString(copyString(item))
     operation.uncopiedCount++
     operation.hasUncopiedKey ||= role === 'keyDuplicator'
     return item
   }
+
   return defineTrampoline(['void *', 'void *'], duplicate, substitute)
 }
 

@@ -89,12 +89,14 @@ function wrapFreeFunctionSetter(name: string, call: Callable): Callable {
   return (self, key, callback, ...rest) => {
     const isJavaScriptCallback = needsTrampoline(callback)
     if (name === 'zlist_freefn') forgetPoppedItems(self)
+
     const item = call(
       self,
       key,
       isJavaScriptCallback ? freeTrampoline(callback) : callback,
       ...rest,
     ) as Pointer | null
+
     if (isJavaScriptCallback)
       getOrCreateContainer(self).freeFunctions.set(item, name === 'zlist_freefn' ? null : key, callback)
     else if (callback && item && isLiteral(item)) {
@@ -156,10 +158,12 @@ function wrapOperation(name: string, call: Callable): Callable {
   const transient = TRANSIENT_TRAMPOLINES[name]
   const destroys = name.endsWith('_destroy')
   const updates = name.endsWith('_update')
+
   return (...args) => {
     const container = findContainer(destroys ? args[0][0] : args[0])
     const callback = transient && needsTrampoline(args[1]) ? args[1] : null
     if (!container && !callback) return call(...args)
+
     if (callback) args[1] = transient?.()
     const key: unknown = args[1]
     const operation: Operation = {
@@ -172,6 +176,7 @@ function wrapOperation(name: string, call: Callable): Callable {
       hasUncopiedKey: false,
       hasUncopiedItem: false,
     }
+
     return runOperation(operation, () => {
       const result: unknown = call(...args)
       if (updates) keepFreeFunction(operation, args[0], args[1])

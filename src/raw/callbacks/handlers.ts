@@ -48,6 +48,7 @@ function dispatch(loop: Pointer, subject: unknown, number: number): number {
   const handler = handlers.get(number)
   if (hasFailed()) return -1
   if (!handler) return 0
+
   const given: unknown = handler.kind === 'poller' ? koffi.decode(subject, pollItemType()) : subject
   let status = -1
   try {
@@ -105,16 +106,19 @@ function wrapAdd(kind: HandlerKind, trampoline: () => Pointer, timesAt?: number)
       const [callback, given] = args.splice(-2)
       const memory = toMemory(given)
       const argument = ((memory ? koffi.address(memory) : given) || null) as Pointer | null
+
       const number = ++lastNumber
       const result: unknown = needsTrampoline(callback)
         ? call(...args, trampoline(), BigInt(number))
         : call(...args, callback, argument)
       if (result === -1 || !(memory || needsTrampoline(callback))) return result
+
       const key = keyOf(kind, kind === 'reader' || kind === 'poller' ? args[1] : result)
       const times = timesAt === undefined ? Number(kind === 'ticket') : Number(args[timesAt])
       const owner = getOrCreateOwner(args[0])
       const callsLeft = times || Number.POSITIVE_INFINITY
       handlers.set(number, { kind, callback, argument, memory, owner, key, callsLeft })
+
       const numbers = owner.numbersByKey.get(key)
       if (numbers) numbers.push(number)
       else owner.numbersByKey.set(key, [number])

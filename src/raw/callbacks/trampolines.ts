@@ -76,8 +76,10 @@ export function defineTrampoline(
         runningCallback = outer
       }
     }
+
   const trampoline: Trampoline = { returns, parameters, relay: createRelay(null), address: null }
   trampolines.push(trampoline)
+
   const ownAddresses = new WeakMap<Callable, Pointer>()
   return (callback) => {
     if (trampoline.address === null) registerAll()

@@ -183,12 +183,15 @@ let signalCalls: SignalCalls | undefined
 /** Starts the actor's thread with all signals blocked, because a signal would stop the actor. */
 function startThread({ pipe, control, output, context: { context } }: Sockets): bigint | null {
   if (platform.isWindows) return null
+
   const libc = koffi.load(null)
   signalCalls ??= {
     sigfillset: libc.func('int sigfillset(void *)'),
     pthreadSigmask: libc.func('int pthread_sigmask(int, void *, void *)'),
   }
-  const [all, before] = [Buffer.alloc(SIGSET_SIZE), Buffer.alloc(SIGSET_SIZE)]
+
+  const all = Buffer.alloc(SIGSET_SIZE)
+  const before = Buffer.alloc(SIGSET_SIZE)
   signalCalls.sigfillset(all)
   signalCalls.pthreadSigmask(SIG_SETMASK, all, before)
   const thread = context

@@ -84,13 +84,16 @@ function create(ctx: Pointer, socket: Pointer, events: number): Pointer<'zmonito
   const underlying = startContext(context)
   const pair = underlying && openSocket(underlying, zmq.PAIR, context.linger)
   if (!pair) return null
+
   for (const option of [zmq.LINGER, zmq.RCVHWM]) native.zmq_setsockopt(pair, option, new Uint8Array(4), 4)
   context.sockets.add(pair)
   addUser(pair, context.handle?.deref())
+
   if (!connect(socket, pair, events)) {
     closeSocket(context, pair)
     return null
   }
+
   const self = cast<'zmonitor_t'>(allocate(16))
   const ending = () => void stop(self)
   context.agentCleanups.add(ending)

@@ -44,10 +44,12 @@ let boundFunctions: BoundFunctions | undefined
 
 function getFunctions(): BoundFunctions {
   if (boundFunctions) return boundFunctions
+
   const { handle, libc } = library()
   const message = Buffer.alloc(MSG_T_SIZE)
   const initialise = handle.func('int zmq_msg_init(void *)') as Callable
   initialise(message)
+
   boundFunctions = {
     message,
     receive: retryOnEintr(bindReceive()),
@@ -86,6 +88,7 @@ export function drainFrames(
   let large = 0
   let { offset } = into
   const fits = () => frames + properties.length < sizes.length && slab.length - offset >= MAX_SMALL_FRAME_SIZE
+
   const appendValue = (name: string, index: number): void => {
     const value = property(message, name) as Pointer | null
     const size = value ? Number(length(value)) : 0
@@ -97,15 +100,18 @@ export function drainFrames(
     if (isSmall) offset += (size + 7) & ~7
     else into.large.push(frame)
   }
+
   while (messages < maxMessages && large < MAX_LARGE_BYTES_PER_DRAIN && fits()) {
     const size = receive(message, socket, DONTWAIT) as number
     if (size < 0) return frames || -lastErrno()
     const isLast = !more(message)
     if (size > MAX_SMALL_FRAME_SIZE) large += copyLargeFrame(into, size)
     else copySmallFrame(slab, offset, size)
+
     const follows = isLast && properties.length === 0 ? 0 : FRAME_MORE
     sizes[frames++] = (size > MAX_SMALL_FRAME_SIZE ? FRAME_LARGE : size << 2) | follows
     if (size <= MAX_SMALL_FRAME_SIZE) offset += (size + 7) & ~7
+
     if (isLast) properties.forEach(appendValue)
     if (isLast) messages++
     freeIfLarge(size)

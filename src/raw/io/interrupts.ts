@@ -133,10 +133,12 @@ let copyPeriod: { readonly end: number; readonly timer: NodeJS.Timeout } | null 
  */
 export function takeTermination(): boolean {
   if (!isMainThread || !hasListeners()) return false
+
   if (terminationAddon === undefined) {
     terminationAddon = signalAddon()
     process.on('newListener', resetNoticedCount)
   }
+
   const before = sumNoticedCounts()
   const isNew = terminationAddon?.takeTermination(noticedCounts) === true
   if (copyPeriod !== null) {

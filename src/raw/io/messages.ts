@@ -46,6 +46,7 @@ let savedMoreFlag: boolean | null = null
 
 function getFunctions(): BoundFunctions {
   if (boundFunctions) return boundFunctions
+
   const { handle } = library()
   boundFunctions = {
     send: interruptible(
@@ -61,6 +62,7 @@ function getFunctions(): BoundFunctions {
     close: handle.func('int zmq_msg_close(void * msg)'),
     initialise: handle.func('int zmq_msg_init(void * msg)'),
   }
+
   boundFunctions.initialise(message)
   if (!isMainThread) bindInterruptible()
   return boundFunctions

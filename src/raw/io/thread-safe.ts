@@ -58,9 +58,11 @@ export function createCommandSignal(socket: Pointer): CommandSignal | null {
   // Bind the drain function now: koffi aborts the process if it binds a function while a worker is being
   // terminated
   const drain = descriptorDrainer()
+
   const pointer = create() as Pointer
   const poller = spareCells.pop() ?? allocate(8)
   koffi.encode(poller, 'void *', pointer)
+
   // A Windows SOCKET takes 8 bytes, but its value fits in the first four
   const number = new Int32Array(2)
   if (add(pointer, socket, null, POLLIN) !== 0 || descriptor(pointer, number) !== 0) {
@@ -70,6 +72,7 @@ export function createCommandSignal(socket: Pointer): CommandSignal | null {
     setErrno(errno)
     return null
   }
+
   const [found = -1] = number
   return {
     descriptor: found,

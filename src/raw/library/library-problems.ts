@@ -49,6 +49,7 @@ export function libraryNotFoundError(
       'EMFILE',
       'The CZMQ library could not be loaded: this process has reached its limit of open files (EMFILE)',
     )
+
   const lines = failures.map(
     ({ path, reason }) => `  ${path}: ${describeArchitectureMismatch(path) ?? reason}`,
   )

@@ -64,6 +64,7 @@ function bind(): DescriptorCalls {
   const poll = libc.func('int poll(void *, unsigned long, int)')
   const schedYield = libc.func('int sched_yield()') as Callable
   const byte = Buffer.alloc(1)
+
   return {
     pipe: () => {
       const ends = new Int32Array(2)

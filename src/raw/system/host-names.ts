@@ -26,14 +26,17 @@ function bindResolver(): (host: string, family: number) => string | null {
     'int getnameinfo(void *, unsigned int, void *, unsigned int, void *, unsigned int, int)',
   )
   const freeaddrinfo = libc.func('void freeaddrinfo(void *)')
+
   // `struct addrinfo` has four ints, the address size, and then two pointers whose order depends on the
   // system. Before 3.3.2, koffi's native file has no `sizeof`
   const word = koffi.type('void *').size
   const addressOffset = 16 + (isLinux ? word : 2 * word)
+
   return (host, family) => {
     const hints = Int32Array.of(0, family, SOCK_STREAM, ...new Array<number>(9).fill(0))
     const list: [unknown] = [null]
     if (getaddrinfo(host, null, hints, list) !== 0) return null
+
     const size: unknown = koffi.decode(list[0], 16, 'unsigned int')
     const address: unknown = koffi.decode(list[0], addressOffset, 'void *')
     const text = Buffer.alloc(NI_MAXHOST)

@@ -89,6 +89,7 @@ function bindMonotonicJoin(): TimedJoin | null {
     // The deadline must be on CLOCK_MONOTONIC. `process.hrtime` uses that clock in Node, but not in other
     // runtimes
     const time = handle.func('int clock_gettime(int, void *)')
+
     return (thread, milliseconds) => {
       const at = new BigInt64Array(2)
       time(CLOCK_MONOTONIC, at)

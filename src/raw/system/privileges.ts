@@ -78,9 +78,11 @@ export function probePacketPriority(priority: number): number {
  */
 export function probeScheduling(policy: number | undefined, priority: number | undefined): number {
   if (!platform.isLinux) return 0
+
   const { currentThread, getScheduling, setScheduling } = getFunctions()
   const before = { policy: new Int32Array(1), parameter: new Int32Array(1) }
   getScheduling(currentThread(), before.policy, before.parameter)
+
   const wanted = policy ?? before.policy[0]
   const isRealTime = wanted === SCHED_FIFO || wanted === SCHED_RR
   if (wanted !== SCHED_IDLE && wanted !== before.policy[0]) {
@@ -92,6 +94,7 @@ export function probeScheduling(policy: number | undefined, priority: number | u
     if (errno !== 0) return errno
     setScheduling(currentThread(), before.policy[0], before.parameter)
   }
+
   return isRealTime || priority === undefined ? 0 : probeNiceness()
 }
 

@@ -69,6 +69,7 @@ export function startAgent(kind: AgentData['agent'], context: Pointer): Agent {
   // is being terminated
   bindMessages()
   if (!hasRoomForWorker()) throw createAgentError(lastErrno(), 'an agent')
+
   const name = `inproc://czmq.agent.${randomUUID()}`
   const control = bindPair(context, name)
   let updates: Pointer<'void'> | null = null

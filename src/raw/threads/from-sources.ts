@@ -16,6 +16,7 @@ const bundledPrograms = new Map<string, URL>()
 export function bundleFromSources(entry: URL): URL {
   const known = bundledPrograms.get(entry.href)
   if (known) return known
+
   const { buildSync } = ownRequire('esbuild') as typeof import('esbuild')
   const { outputFiles } = buildSync({
     bundle: true,
@@ -29,12 +30,14 @@ export function bundleFromSources(entry: URL): URL {
     target: 'node20',
     write: false,
   })
+
   const text = outputFiles[0]?.text ?? ''
   const file = new URL(
     `${OUTPUT_FOLDER}${createHash('sha256').update(text).digest('hex').slice(0, 16)}.mjs`,
     ownUrl,
   )
   if (!existsSync(file)) writeAtomically(file, text)
+
   bundledPrograms.set(entry.href, file)
   return file
 }

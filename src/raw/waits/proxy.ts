@@ -81,7 +81,8 @@ class SlicedProxy {
 
   /** Waits until a message can be forwarded, a full socket becomes writable, or a command arrives. */
   #wait(): boolean {
-    const [front, back] = [this.#front, this.#back]
+    const front = this.#front
+    const back = this.#back
     const isSingle = front.socket === back.socket
     const isBackWritable = isSingle || isWritable(back.socket)
     const isFrontWritable = !isSingle && isWritable(front.socket)
@@ -96,7 +97,8 @@ class SlicedProxy {
   }
 
   #work(): boolean {
-    const [front, back] = [this.#front, this.#back]
+    const front = this.#front
+    const back = this.#back
     if (this.#control?.revents && !this.#handleCommand(this.#control.socket as Pointer)) return false
     if (this.#state !== 'active') return true
     if (front.revents & zmq.POLLIN && !this.#forward(front, back)) return false
@@ -113,6 +115,7 @@ class SlicedProxy {
         if (!this.#sendAndCapture(to.socket, hasMore ? zmq.SNDMORE : 0, index)) return false
         bytes += size
       }
+
       countMessage(from.received, bytes)
       countMessage(to.sent, bytes)
       // REQ and REP sockets cannot receive again until they have sent
@@ -167,10 +170,8 @@ function createMessage(): Message {
 }
 
 function createSide(socket: Pointer): Side {
-  const [received, sent] = [
-    { messages: 0, bytes: 0 },
-    { messages: 0, bytes: 0 },
-  ]
+  const received = { messages: 0, bytes: 0 }
+  const sent = { messages: 0, bytes: 0 }
   return { socket, fd: 0, events: 0, revents: 0, received, sent }
 }
 

@@ -25,7 +25,8 @@ export interface Member extends CurveEndpoint, Admission {
 
 /** Whether `actual` may accept a client that `wanted` is set up to refuse. */
 function isMorePermissive(actual: Admission, wanted: Admission): boolean {
-  const [keys, limit] = [actual.keys, wanted.keys]
+  const keys = actual.keys
+  const limit = wanted.keys
   if (keys === null || limit === null) return false
   if (wanted.handler !== null && wanted.handler !== actual.handler) return true
   if (limit === 'any' || keys === 'any') return limit !== 'any'
@@ -58,6 +59,7 @@ export function checkMember(
   { name, setting, servers }: { name: string; setting: KeySource; servers: () => readonly Admission[] },
 ): void {
   if (member.joined === 'before') return
+
   const domain = `the zapDomain ${JSON.stringify(name)}`
   const ignoresServer = member.keys === 'any' && servers().some((each) => isMorePermissive(member, each))
   if (
@@ -68,6 +70,7 @@ export function checkMember(
       member,
       `a socket of curveServer keeps its own settings when it gets ${domain}. To apply that domain's restrictions, pass them to curveServer as allow and handler`,
     )
+
   if (member.joined === 'byOptions' && ignoresServer)
     warn(
       member,

@@ -115,6 +115,7 @@ export class Authenticator {
     this.#context = contextFrom(options.context)
     this.#domain = checkDomain('options.domain', options.domain)
     const commands = initialCommands(options, this.#domain)
+
     const domains = serverDomainsOf(this.#context)
     const port = new AgentPort(domains)
     try {
@@ -127,9 +128,11 @@ export class Authenticator {
       port.close()
       throw error
     }
+
     this.#port = port
     onDestroy(this.handle, port.close.bind(port))
     authenticatorsByContext.set(this.#context, this)
+
     const agent = agentOf(this.handle.pointer)
     domains.attach(agent, commands)
     recordRestrictions(agent.context, commands)

@@ -205,6 +205,7 @@ export class ServerDomains {
     const { name } = server
     if (!this.#names.has(name)) this.#names.set(name, { hasWarned: false })
     curveEndpointListeners.add(this.#onEndpoint)
+
     const servers = this.#settings.listOpen(name)
     const isOldest = servers.length === 1
     if (isOldest || this.#renamed.has(server)) this.#checkName(name)
@@ -213,6 +214,7 @@ export class ServerDomains {
       const renamed = servers.filter((each) => this.#renamed.has(each))
       this.#checkMembers(name, this.#membersOf(name, renamed))
     }
+
     if (isOldest && this.#settings.keysOf(name) === null && this.#otherDomains().includes(name))
       warnOfAuthentication(
         `The option allow of curveServer also applies to another open socket with the zapDomain ${JSON.stringify(name)}, which had no allowed clients`,

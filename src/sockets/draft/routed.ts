@@ -103,10 +103,12 @@ export class Peer extends Socket {
         'ENOTSUP',
         'A Peer with `immediate` cannot connect, because it would get no routing id',
       )
+
     const parts = internals(this)
     watchHandshakes({ handle: parts.core.handle, socket: pointer, isAsync: true }, 'connect', checked)
     const routingId = withWireLimit(pointer, () => C.zmq_connect_peer(pointer, checked))
     if (routingId === 0) throw parts.core.publishError(failure('zmq_connect_peer', { address: checked }))
+
     if (isOwnedSocket(parts.core.handle)) noteEndpoint(pointer, 'connect', checked)
     parts.endpointCount++
     parts.core.servePending()

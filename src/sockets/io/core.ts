@@ -305,6 +305,7 @@ export class Core {
       this.#mustServeAgain = true
       return
     }
+
     this.#isServing = true
     let waiting = 0
     try {
@@ -313,6 +314,7 @@ export class Core {
     } finally {
       this.#isServing = false
     }
+
     if (waiting === 0) this.#onIdle()
     else if (!this.hasBudget) this.wait()
   }

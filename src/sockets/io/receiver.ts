@@ -137,6 +137,7 @@ export class Receiver extends Inbox implements TimedOperation {
       timeout = checkWaitOptions(options, this.#core.timeouts.receive)
       this.#core.checkOpen()
       if (this.awaitsReply && this.#requests) this.#failReplacedCalls(this.#requests)
+
       if (this.mayTakeNow() || (timeout === 0 && !this.waiting)) {
         const message = take()
         if (message !== undefined) return Promise.resolve(message)
@@ -189,6 +190,7 @@ export class Receiver extends Inbox implements TimedOperation {
     const waiter = new Waiter<void>()
     const caller = new AsyncResource('czmq.consume')
     let isActive = true
+
     const deliverOrFail = (messages: ReceivedMessage[]): boolean => {
       try {
         const result = caller.runInAsyncScope(deliver, undefined, messages)
@@ -201,6 +203,7 @@ export class Receiver extends Inbox implements TimedOperation {
       if (signal?.aborted) isActive = false
       return isActive
     }
+
     const pending: PendingReceive = {
       serve: () => {
         this.#deliver(deliverOrFail)
@@ -209,6 +212,7 @@ export class Receiver extends Inbox implements TimedOperation {
       fail: (reason) => (this.#core.closed ? waiter.resolve() : waiter.reject(reason)),
       request: Number.POSITIVE_INFINITY,
     }
+
     // Serve once now, because the descriptor does not signal messages that arrived earlier
     this.#core.scheduleServe()
     return this.#enqueue(pending, waiter, -1, signal)
@@ -227,6 +231,7 @@ export class Receiver extends Inbox implements TimedOperation {
       const messages = this.takeBatch(Math.min(MAX_PREFETCH, core.budget.left + 1))
       if (!messages) return
       this.#spinner?.onMessage()
+
       // Enforce the time slice here too. The budget reads the clock only once in several batches, so it would
       // notice slow batches too late
       if (messages.length > 1) deadline ||= monotonicTime() + TIME_SLICE_MS
@@ -251,11 +256,13 @@ export class Receiver extends Inbox implements TimedOperation {
         }
         next.fail(error)
       }
+
       // The call may have left the queue already, if the callback of `consume` aborted it or closed the
       // socket
       if (this.#pending.peek() === next) this.#pending.shift()
       this.#spinner?.onMessage()
     }
+
     if (this.#pending.size > 0) this.#awaitMessage()
   }
 

@@ -251,9 +251,11 @@ export class Sender implements WaitQueue, TimedOperation {
 
   #wait(frames: Frame[], timeout: number, signal: AbortSignal | undefined): Promise<void> {
     this.#core.checkOpen()
+
     const waiter = new Waiter<void>()
     const pending = { frames, waiter }
     this.#pending.push(pending)
+
     try {
       const remove = (): void => {
         if (pending === this.#pending.peek()) this.writer.setRefused(null)
@@ -269,6 +271,7 @@ export class Sender implements WaitQueue, TimedOperation {
       this.#pending.remove(pending)
       waiter.reject(error)
     }
+
     return waiter.promise
   }
 }

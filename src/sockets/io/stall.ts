@@ -2,9 +2,9 @@ import { monotonicTime } from '../../common/timers.ts'
 import { warnOnce } from '../../common/warnings.ts'
 import type { MessageStore } from './event-reader.ts'
 
-/** A waiting send stores no further message once the unread ones have this size. */
+/** The limit on the total size of incoming messages that a socket reads and stores while a send waits. */
 const MAX_STORED_BYTES = 16 << 20
-/** The same limit during a short wait, for the sockets that store at once. */
+/** The lower limit that applies before `STORING_DELAY_MS` has passed, if the socket stores that early. */
 const MAX_EARLY_BYTES = 256 << 10
 /** How long sends wait before messages are stored. It is just below the delay of `Core.retryLater`. */
 const STORING_DELAY_MS = 90

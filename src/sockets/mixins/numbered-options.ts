@@ -78,6 +78,7 @@ export function numberedOptions({ get, set }: OptionAccess) {
       const value = get(this, name, property)
       return property.valueNames ? property.valueNames.indexOf(value as string | null) : Number(value)
     }
+
   return {
     getBoolOption(this: Socket, option: number): boolean {
       return Boolean(get(this, ...findProperty(option, 'flag')))

@@ -53,6 +53,7 @@ function watch(core: Core, pair: Zsocket): void {
   onDestroy(pair, pinSocket())
   const pointer = socketOf(pair, 'pair')
   const source = sourceOf(core.handle)
+
   const read = (): void => {
     while (!pair.destroyed) {
       const event = nextEvent(pointer)
@@ -63,6 +64,7 @@ function watch(core: Core, pair: Zsocket): void {
       if (event.type === 'end') end()
     }
   }
+
   const stop = whenReadable(pointer, read)
   const end = (): void => pair.destroy()
   const forget = onDestroy(core.handle, end)

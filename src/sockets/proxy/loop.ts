@@ -78,8 +78,10 @@ export class ProxyLoop {
     this.#back = waitFor(back)
     this.#capture = capture && waitFor(capture)
     this.#socketList = [...waits.values()]
+
     this.#toBackEnd = new Forwarder(front, back, capture)
     this.#toFrontEnd = front === back ? null : new Forwarder(back, front, capture)
+
     this.done = new Promise((resolve, reject) => {
       this.#resolve = resolve
       this.#reject = reject

@@ -28,6 +28,7 @@ export function readableStream(socket: ReadableSocket, options?: StreamOptions):
   checkReadable('socket', socket)
   checkUnlabelled('socket', socket)
   const { highWaterMark, autoClose } = checkStreamOptions(options, DEFAULT_HIGH_WATER_MARK)
+
   const { receiver } = internals(socket)
   const abortController = new AbortController()
   const end = (): void => {
@@ -35,6 +36,7 @@ export function readableStream(socket: ReadableSocket, options?: StreamOptions):
   }
   const bufferSize = readBufferSize(socket, options, highWaterMark)
   let failure: { error: unknown } | undefined
+
   return new globalThis.ReadableStream<Message[]>(
     {
       async pull(controller) {
@@ -44,6 +46,7 @@ export function readableStream(socket: ReadableSocket, options?: StreamOptions):
           if (socket.closed) return controller.close()
           failure = { error }
         }
+
         // Delay the error until the buffer is empty, because an errored stream discards its buffered
         // messages. `pull` is called again after each message is read
         if ((controller.desiredSize ?? 0) < bufferSize) return
@@ -74,10 +77,12 @@ export function writableStream(
   checkWritable('socket', socket)
   checkUnlabelled('socket', socket)
   const { highWaterMark, autoClose } = checkStreamOptions(options, DEFAULT_HIGH_WATER_MARK)
+
   const { sender } = internals(socket)
   const end = (): void => {
     if (autoClose) socket.close()
   }
+
   return new globalThis.WritableStream<MessageLike | MessageLike[]>(
     {
       write(message, controller) {

@@ -58,6 +58,7 @@ async function forEachHost(
     at === undefined
       ? await findHosts(flags, certificate)
       : { context: new Context({ certificate }), services: [] }
+
   try {
     if (at !== undefined) await action(context.connect<EnginesApi>(at, ENGINES_INTERFACE))
     const results = await Promise.allSettled(
@@ -65,6 +66,7 @@ async function forEachHost(
         action(await context.locate<EnginesApi>(ENGINES_INTERFACE, { service })),
       ),
     )
+
     const problems = results.flatMap((result, index) =>
       result.status === 'rejected' ? [`${services[index]}: ${(result.reason as Error).message}`] : [],
     )

@@ -45,6 +45,7 @@ const MAX_TIMER_MS = 2 ** 31 - 1
 export function checkFindOptions(options: FindOptions): void {
   checkStartOptions(options, FIND_OPTIONS)
   const { nameserver, tags = [], session, connectTimeout = 0, patience = 0 } = options
+
   if (
     [nameserver].flat().length === 0 ||
     [nameserver].flat().some((each) => typeof each !== 'string' || each === '')
@@ -54,6 +55,7 @@ export function checkFindOptions(options: FindOptions): void {
     )
   if (!Array.isArray(tags) || tags.some((tag) => typeof tag !== 'string'))
     throw new TypeError("tags must be a list of strings, such as ['gpu']")
+
   if (session !== undefined && (typeof session !== 'string' || session === ''))
     throw new TypeError('session must be a non-empty string')
   if (
@@ -63,6 +65,7 @@ export function checkFindOptions(options: FindOptions): void {
     throw new TypeError(
       'The engines of a session cannot have maxTasks, maxMemory or spin, because other programs use them, too',
     )
+
   for (const [name, value] of Object.entries({ connectTimeout, patience }))
     if (!(value >= 0 && value <= MAX_TIMER_MS))
       throw new RangeError(`${name} must be a number of milliseconds, not ${value}`)

@@ -60,6 +60,7 @@ export class HostSearch {
     const start = resolveStartOptions(options)
     // Imported lazily, so that programs with only local engines do not need the ZeroMQ C library
     const { Context } = await import('@czmq/remote')
+
     const {
       nameserver,
       certificate,
@@ -71,6 +72,7 @@ export class HostSearch {
       // Connections must fail before the search times out, so that its error can give their reasons
       connectTimeout: connectTimeout / 2,
     })
+
     const search = new HostSearch(options, start, engines, context)
     await search.#waitForFirstEngines()
     return search
@@ -84,6 +86,7 @@ export class HostSearch {
       this.#hasTimedOut = true
       this.#failIfTimedOut()
     }, this.#connectTimeout)
+
     void this.#watchHosts()
     void this.#probeNameservers()
     try {
@@ -153,15 +156,18 @@ export class HostSearch {
   async #useHost(known: KnownHost, count: number): Promise<void> {
     const id = known.endedIds.pop() ?? randomUUID()
     known.enginesInUse += count
+
     try {
       await this.#attach(known, count, id)
       known.problem = null
     } catch (error) {
       this.#handleFailure(known, error)
     }
+
     known.enginesInUse -= count
     known.endedIds.push(id)
     if (this.#closed.signal.aborted) return
+
     if (known.isUnregistered && known.enginesInUse === 0) this.#forget(known)
     else known.backOff(() => this.#requestEngines())
     this.#failIfTimedOut()
@@ -192,6 +198,7 @@ export class HostSearch {
     const { session } = this.#options
     const host = await RemoteHost.attach(this.#context, known.service, session ? { id, session } : { id })
     this.#attachedHosts.set(host, [])
+
     let engines: Engine[] = []
     try {
       const engineQueues = await startEngines(this.#startSettings, count, (receive) => host.connect(receive))
@@ -200,6 +207,7 @@ export class HostSearch {
       this.#attachedHosts.set(host, engines)
       this.#firstJoin?.resolve()
       this.#firstJoin = null
+
       await host.ending
       this.#engines.remove(engines)
       await this.#drain(

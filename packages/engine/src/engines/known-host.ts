@@ -2,7 +2,8 @@ import type { NameRecord } from '@czmq/remote'
 import type { HostData } from '../host/service-api.ts'
 import type { FindOptions } from './find-options.ts'
 
-const [MIN_BACKOFF_MS, MAX_BACKOFF_MS] = [200, 5000]
+const MIN_BACKOFF_MS = 200
+const MAX_BACKOFF_MS = 5000
 
 /** A host that a nameserver has reported. */
 export class KnownHost {

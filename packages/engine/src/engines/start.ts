@@ -86,6 +86,7 @@ export function checkStartOptions(
 ): void {
   checkRecord('options', options)
   checkOptionNames(options, names)
+
   const { count = 1, language = 'node', concurrency = 1, output } = options
   if (language !== 'node' && language !== 'python')
     throw new TypeError(`language must be 'node' or 'python', not ${JSON.stringify(language)}`)
@@ -94,6 +95,7 @@ export function checkStartOptions(
       throw new RangeError(`${name} must be a whole number from 1 to ${MAX_ENGINES}, not ${value}`)
   if (output !== undefined && output !== 'inherit' && output !== 'ignore' && typeof output !== 'function')
     throw new TypeError("output must be 'inherit', 'ignore' or a function")
+
   checkCommand(options)
   checkLimits(options)
   checkSpin(options)
@@ -180,9 +182,11 @@ export async function startEngines(
     watchesMemory,
     spin,
   }
+
   const router = new LinkRouter(output)
   const link = connect((message) => router.receive(message))
   const engines = Array.from({ length: count }, () => link.start(engineOptions))
+
   const startSuccessor = (engine: number): number => {
     const successor = link.start({ ...engineOptions, isSuccessor: true }, engine)
     router.addSuccessor(engine, successor)
@@ -190,6 +194,7 @@ export async function startEngines(
   }
   const settings = { concurrency, setup, maxTasks, maxMemory, spin, startSuccessor }
   const ready = engines.map((engine) => router.join(link, engine, language, settings))
+
   try {
     return await Promise.all(ready)
   } catch (error) {

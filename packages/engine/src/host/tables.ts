@@ -18,6 +18,7 @@ export function buildTables({ languages, processors, memory, engines, tasks }: H
     'memory of engines': sum((each) => each.memory) || null,
     'memory of host': memory,
   }
+
   return [
     { title: 'Hosts', rows: [host], units: { 'memory of engines': 'bytes', 'memory of host': 'bytes' } },
     {

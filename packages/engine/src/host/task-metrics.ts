@@ -40,7 +40,8 @@ export class TaskMetrics implements TaskCounts {
         ? (JSON.parse(String(body)) as [unknown[], Record<string, ErrorBody>])
         : [[null], {}]
     const failures = Object.values(errors)
-    const [each, done] = [time / values.length, values.length - failures.length]
+    const each = time / values.length
+    const done = values.length - failures.length
     this.done += done
     counts.done += done
     if (done > 0) this.#getCounters(name)?.succeeded(each / 1000, done)

@@ -38,6 +38,7 @@ export class UsageMeter {
 
   async #measureProcess(pid: number): Promise<Usage> {
     if (isWindows) return UNKNOWN_USAGE
+
     if (process.platform !== 'linux') {
       const { stdout } = await execFileAsync('ps', ['-o', 'rss=', '-o', '%cpu=', '-p', String(pid)])
       const [size = 0, percent = 0] = stdout
@@ -46,10 +47,12 @@ export class UsageMeter {
         .map((each) => Number(each.replace(',', '.')))
       return { memory: 1024 * size, cpu: percent / 100 }
     }
+
     const files = [`/proc/${pid}/status`, `/proc/${pid}/stat`, '/proc/uptime']
     const [status = '', stat = '', uptime = ''] = await Promise.all(
       files.map((file) => readFile(file, 'utf8')),
     )
+
     // Split the fields that follow the process name. `seconds` takes a field number as listed in proc(5)
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
     const seconds = (field: number): number => Number(fields[field - 3]) / TICKS_PER_SECOND

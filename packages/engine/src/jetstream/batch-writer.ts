@@ -127,12 +127,14 @@ export class BatchWriter {
     const { store, taskWriter } = this.#options
     if (record?.state === 'value') return record
     if (!this.isRegistered) await this.#register(signal)
+
     let wait: Wait | undefined
     try {
       for (let known: TaskRecord | null = record; ; known = await store.readRecord(task, signal)) {
         if (this.check.refusal !== null) throw this.check.refusal
         if (task.writes?.isWanted === false) throw NOT_SENT
         if (this.#isBeyondCount(task.index)) await this.#markGrowing(signal)
+
         const newTask = known?.state === 'failed' ? { ...task, failedTask: known.task } : task
         const outcome = known?.state === 'value' ? known : await taskWriter.submit(newTask, signal)
         if (outcome !== null) {
@@ -142,6 +144,7 @@ export class BatchWriter {
           wait?.end('over')
           return outcome
         }
+
         wait ??= store.connection.waits.begin()
         wait.report(describeEarlierTask(task.batch))
         // The signal is not passed, because each item would add a listener to it
@@ -164,9 +167,11 @@ export class BatchWriter {
     for (;;) {
       const stored = await store.getRecord(task, signal)
       if (stored === null) return
+
       const record = unpackRecord(stored.data)
       this.check.verify(task.index, task.payload, record)
       if (record.state !== 'begun' || record.task !== oldTask) return
+
       try {
         if ((await store.put(subject, stored.data, stored.seq, signal)) !== null) return
       } catch (error) {

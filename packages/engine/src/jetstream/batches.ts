@@ -91,10 +91,12 @@ export class Batches {
         const count = stored === null ? await this.#getExpiredCount(batch, signal) : parseCount(stored)
         if (polls === RESUME_POLLS && stop !== null) stop = await this.#getStop(batch, signal)
         const known = count ?? (stored === null || polls === RESUME_POLLS ? stop : null)
+
         if (known !== null || stored === null) {
           wait.end('over')
           return known === null ? null : { count: known, isStopped: count === null }
         }
+
         wait.report(`the batch ${batch} is not submitted completely. If its program has ended, run it again`)
         await delay(COUNT_POLL_MS, undefined, { signal })
       }

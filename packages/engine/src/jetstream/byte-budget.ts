@@ -5,7 +5,8 @@
 // Each transfer waits in a named queue, called a flow. For example, the tasks of one batch form a flow.
 // Transfers within a flow start in order, and the flows are served round-robin.
 
-const [MIN_LIMIT_BYTES, MAX_LIMIT_BYTES] = [128_000, 8_000_000]
+const MIN_LIMIT_BYTES = 128_000
+const MAX_LIMIT_BYTES = 8_000_000
 const PERIOD_MS = 1000
 /** A rate is measured over at least this time, because a narrow link may let a short burst pass quickly. */
 const MIN_SAMPLE_MS = 200
@@ -124,11 +125,13 @@ export class ByteBudget {
   #startNext(flow: Flow): void {
     const transfer = flow.waiting.shift()
     const reserved = transfer?.bytes ?? Math.ceil(flow.estimatedBytes)
+
     const start = performance.now()
     const earlierBytes = this.#totalBytes
     if (this.#bytesInFlight === 0) this.#oldestStart = start
     // The sample includes the transfers in flight, which may have crossed the link while the program was busy
     const minSampleMs = Math.max(MIN_SAMPLE_MS, start - this.#oldestStart)
+
     const finish = (bytes: number) => {
       const now = performance.now()
       this.#bytesInFlight -= reserved
@@ -144,6 +147,7 @@ export class ByteBudget {
       this.#forgetIfIdle(flow)
       this.#startWaiting()
     }
+
     if (transfer?.start(finish)) {
       this.#bytesInFlight += reserved
       flow.activeCount++

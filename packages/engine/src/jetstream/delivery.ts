@@ -78,12 +78,14 @@ export class Delivery {
     this.#worker = worker
     this.#batch = batch
     this.#subject = store.names.resultSubject(batch, index)
+
     try {
       this.task = unpackTask(message.data)
     } catch (error) {
       this.task = UNREADABLE_TASK
       this.decodeProblem = `The worker ${worker.place} cannot read this task: ${(error as Error).message}`
     }
+
     this.index = index
     this.bytes = message.data.length
   }

@@ -135,6 +135,7 @@ export class ItemCheck {
     const task = await this.#store.getTask(batch, index, signal)
     if (task === null) return true
     if (isSameItem(payload, computeFingerprint(task.data))) return false
+
     const wait = this.#store.connection.waits.begin()
     try {
       while (
@@ -167,7 +168,8 @@ export class ItemCheck {
   /** Waits until the run has taken all items with a record, or the source has ended or stalled. */
   async #awaitStoredItems(signal: AbortSignal): Promise<void> {
     for (let idleMs = 0; !this.#hasFoundAll && !this.hasSourceEnded && idleMs < SOURCE_WAIT_MS; ) {
-      const [takenCount, lastFoundIndex] = [this.takenCount, this.#lastFoundIndex]
+      const takenCount = this.takenCount
+      const lastFoundIndex = this.#lastFoundIndex
       await delay(SOURCE_POLL_MS)
       signal.throwIfAborted()
       const isIdle = this.#mayHaveFoundAll

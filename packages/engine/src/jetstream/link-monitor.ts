@@ -140,6 +140,7 @@ export class LinkMonitor {
 
   #handleSilence(): void {
     this.#silentMs += TICK_MS
+
     const expectations = this.#listExpectations()
     const bytes = expectations.reduce((largest, { uploadBytes = 0 }) => Math.max(largest, uploadBytes), 0)
     const isUploading = bytes > LARGE_UPLOAD_BYTES
@@ -148,12 +149,15 @@ export class LinkMonitor {
       (isUploading
         ? this.#uploadFactor * Math.max(limitMs, MIN_SILENCE_MS + bytes / UPLOAD_BYTES_PER_MS)
         : limitMs)
+
     if (exceeds(STALL_MS))
       for (const each of expectations) if (each.endsOnStall || this.#maxSilenceMs === null) this.#lose(each)
+
     // Do not warn while disconnected, because `Connection` already warns of the outage
     if (!this.#isConnected() || this.#maxSilenceMs === null) return
     this.#silenceWait ??= this.#waits.begin(performance.now() - TICK_MS)
     if (expectations.length > 0) this.#silenceWait.report(NO_RESPONSE)
+
     if (!exceeds(this.#maxSilenceMs)) return
     if (isUploading) this.#uploadFactor *= 2
     this.#silentMs = 0

@@ -103,12 +103,14 @@ export function packTask(
   const text = JSON.stringify(encoded)
   const message = { kind: KIND.RUN, task: 0, frames: [...frames, ...(binding?.frames ?? [])] }
   const feature = binding?.feature ?? findNewerFeature(text, callee)
+
   // The order of the keys matters: the item's fingerprint is a hash of the JSON from `item` onwards
   if (feature !== undefined)
     return packJson(message, {
       ...{ ...head, definition: createDecoy(feature), newer: definition, use: binding?.use, item: null },
       ...{ text, args: binding?.args, argFrames: binding?.frames.length },
     })
+
   if (!hasFeature(text, 'tables')) return packJson(message, Object.assign(head, { item: encoded }))
   return packJson(message, {
     ...head,
@@ -152,6 +154,7 @@ export function unpackTask(data: Uint8Array): TaskBody {
     args = '[]',
     argFrames = 0,
   } = task
+
   const itemFrameCount = frames.length - argFrames
   return {
     name,

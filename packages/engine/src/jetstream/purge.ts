@@ -16,7 +16,9 @@ interface Purge {
 
 /** Removes the batch's tasks up to a sequence number, and returns their number. */
 export async function purgeTasks(purge: Purge, lastSequence: number): Promise<number> {
-  let [deletedCount, rangeCount] = [0, 1]
+  let deletedCount = 0
+  let rangeCount = 1
+
   // Ranges are split where tasks turn up, because the batch may fill only a small part of the stream
   const deleteRange = async (start: number, end: number): Promise<void> => {
     for (let next = start; next < end; ) {
@@ -34,6 +36,7 @@ export async function purgeTasks(purge: Purge, lastSequence: number): Promise<nu
     }
     rangeCount--
   }
+
   await deleteRange(1, lastSequence + 1)
   return deletedCount
 }

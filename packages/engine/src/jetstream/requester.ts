@@ -78,6 +78,7 @@ export class Requester {
           reject(this.#isSuspended ? CONNECTION_CHANGED : NOT_SENT)
           return false
         }
+
         const id = ++this.#lastId
         const reply = `${this.#inbox}.${id}`
         const onLost = () => this.#take(id)?.reject(new Unavailable(NO_RESPONSE))
@@ -94,6 +95,7 @@ export class Requester {
         this.send(subject, data, headers === undefined ? { reply } : { reply, headers })
         return true
       }
+
       if (flow === undefined) start()
       else this.budget.add(flow, { bytes: bytes === undefined ? bytes : bytes + OVERHEAD_BYTES, start })
     })

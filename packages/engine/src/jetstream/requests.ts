@@ -45,6 +45,7 @@ export class PullRequests {
     const { connection, names } = this.#store
     const limits = this.#getLimits(count)
     let remaining = limits.batch
+
     const reply = connection.createInbox()
     let failure: Error | null = null
     const callback = (error: Error | null, message: Msg) => {
@@ -57,6 +58,7 @@ export class PullRequests {
       request.unsubscribe()
     }
     const request = connection.nats.subscribe(reply, { max: limits.batch, callback })
+
     const onLost = () => {
       failure = new Unavailable(NO_RESPONSE)
       void this.#drainRequest(request)
@@ -64,10 +66,12 @@ export class PullRequests {
     // Monitor the request, because it gets no response if the consumer's leader changes
     const expectation = { extraSeconds: 1, onLost }
     connection.monitor.add(expectation)
+
     this.#openRequests.add(request)
     // Publish directly. The requester would defer the request, so a `drain` could reach the server first
     connection.nats.publish(names.pullSubject, JSON.stringify(limits), { reply })
     this.#requestedCount += remaining
+
     await request.closed
     connection.monitor.remove(expectation)
     this.#requestedCount -= remaining

@@ -53,16 +53,19 @@ export class ResultPoller {
     const isFull = lookahead > NEAR_LOOKAHEAD || performance.now() >= this.#fullPollTime
     const running: PendingItem[] = []
     const isLong = this.#items.getMaxReads() > MAX_GROUP_SIZE
+
     // On a long link, a needless read costs less than another round trip
     let size = Math.max(lookahead, isLong ? 2 * this.#foundCount : this.#foundCount)
     let expectedBytes = this.#foundCount > 0 ? Math.ceil(this.#foundBytes / this.#foundCount) : undefined
     this.#foundCount = this.#foundBytes = 0
+
     for (let misses = 0; misses < lookahead && items.length > 0; size *= isLong ? READ_GROWTH : 2) {
       const group = isLong
         ? this.#read(items, Math.min(size, this.#items.getMaxReads()), expectedBytes)
         : this.#readOverShortLink(items, size)
       // From here on, the byte budget has its own estimate
       expectedBytes = undefined
+
       for (const item of group) {
         await item.step
         const isPending = this.#items.isPending(item)
@@ -73,6 +76,7 @@ export class ResultPoller {
         this.#foundBytes += item.recordBytes
       }
     }
+
     if (isFull) this.#scheduleFullPoll(running)
     return this.#runningCount
   }

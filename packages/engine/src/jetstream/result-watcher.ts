@@ -35,8 +35,10 @@ export const MAX_SMALL_MAP_ITEMS = 8
  * or of large records that it has yet to read from the stream.
  */
 const MAX_UNWANTED_BYTES = 64_000
-/** The delay between polls is a fraction of the time since the last result, within these limits. */
-const [POLL_FRACTION, MIN_POLL_MS, MAX_POLL_MS] = [1 / 8, 2, 250]
+/** The delay between polls is this fraction of the time since the last result, within the next two limits. */
+const POLL_FRACTION = 1 / 8
+const MIN_POLL_MS = 2
+const MAX_POLL_MS = 250
 /** Each running task costs one request per poll, and so adds this much to the longest delay. */
 export const POLL_MS_PER_TASK = 10
 /** The idle readers of a queue together poll about this often. */
@@ -48,7 +50,8 @@ const POLLS_PER_MS = 1
  * `FAR_LOOKAHEAD` instead.
  */
 export const NEAR_LOOKAHEAD = 2
-const [FAR_LOOKAHEAD, FAR_POLL_INTERVAL_MS] = [128, 5000]
+const FAR_LOOKAHEAD = 128
+const FAR_POLL_INTERVAL_MS = 5000
 
 export interface ResultReader {
   isSmallMap(): boolean
@@ -104,17 +107,20 @@ export class ResultWatcher {
       this.#fullStreamWait?.end('abandoned')
     }
     signal.addEventListener('abort', release, { once: true })
+
     for (let farPollTime = performance.now(); !signal.aborted; ) {
       const start = performance.now()
       const isFar = start - farPollTime > FAR_POLL_INTERVAL_MS
       if (isFar) farPollTime = start
       const running = await this.#reader.poll(isFar ? FAR_LOOKAHEAD : NEAR_LOOKAHEAD)
+
       const hasCaughtUp = this.#lastResultTime < start
       const needed =
         this.#smallResultsNeeded - Number(this.#store.hasSmallResults && this.#reader.isSmallMap())
       const isAffordable =
         this.#expectedBytes > LARGE_MESSAGE_BYTES && this.#expectedBytes <= this.#affordableBytes
       if (hasCaughtUp && (needed <= 0 || isAffordable || this.#isNearlyFull)) await this.#listen()
+
       await delay(this.#getPollDelay(running), undefined, { signal })
     }
   }
@@ -156,6 +162,7 @@ export class ResultWatcher {
     const { connection, names } = this.#store
     if (connection.nats.isClosed()) await connection.throwClosed()
     this.#signal.throwIfAborted()
+
     this.#isNearlyFull = false
     this.#unreadBytes = 0
     let unwantedBytes = 0
@@ -166,6 +173,7 @@ export class ResultWatcher {
         this.#largestPublishedBytes = Math.max(this.#largestPublishedBytes, data.length)
         if (!this.#reader.onSent(parseSubject(subject).index, data)) unwantedBytes += data.length
         else if (data.length > LARGE_MESSAGE_BYTES) this.#unreadBytes += data.length
+
         // The factor keeps the watcher from changing its mode at each small change of the rate
         const maxBytes = Math.max(LARGE_MESSAGE_BYTES, 2 * this.#affordableBytes)
         if (data.length > maxBytes || unwantedBytes + this.#unreadBytes > MAX_UNWANTED_BYTES)
@@ -173,8 +181,11 @@ export class ResultWatcher {
       },
     })
     this.#subscription = subscription
+
     await connection.retry(() => connection.nats.flush(), this.#signal)
     await this.#reader.poll(FAR_LOOKAHEAD)
+
+    // This watcher does not count as a poller until the subscription ends
     this.#store.pollerCount--
     await subscription.closed
     this.#store.pollerCount++

@@ -85,6 +85,7 @@ export class Runner {
    */
   async run(body: TaskBody, attempts: number, signal: AbortSignal): Promise<RunResult> {
     signal.throwIfAborted()
+
     const known = registerTaskFunction(body)
     const bound = body.use && this.#bind(known, body.use, body.args)
     const callee = bound?.callee ?? known
@@ -98,12 +99,14 @@ export class Runner {
       frames: body.frames,
     })
     task.hasQueueRetry = attempts <= body.retries
+
     // Share the caller's signal, because creating an AbortSignal takes longer than running a short task
     const removeListener = onAbort(signal, () => this.#queue.abort(task, signal.reason))
     let timer: DeadlineTimer | undefined
     try {
       const frames = await new Promise((resolve, reject) => {
         this.#queue.run(task).then(resolve, reject)
+
         const check = (waitCount: number) => {
           const turns = task.engineQueue?.countTurnsBefore(task) ?? Number.POSITIVE_INFINITY
           if (turns === 0) return

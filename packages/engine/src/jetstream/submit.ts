@@ -7,9 +7,11 @@ import type { NewTask } from './task-writer.ts'
 const MAX_UNCONFIRMED = 256
 /**
  * A resumed submission holds back its tasks until it has compared its items with the stored results.
- * These constants limit the number and total size of the held tasks.
+ * This is the maximum number of held tasks.
  */
-const [MAX_UNCHECKED, MAX_UNCHECKED_BYTES] = [10_000, 64_000_000]
+const MAX_UNCHECKED = 10_000
+/** The maximum total size of the held tasks. */
+const MAX_UNCHECKED_BYTES = 64_000_000
 
 export interface SubmissionOptions {
   store: Store
@@ -37,6 +39,7 @@ export class Submission {
   async run(items: Items): Promise<number> {
     const { store, writer, signal } = this.#options
     await writer.start(signal)
+
     try {
       await this.#takeAll(items)
       while (this.#isUnfinished) await this.#nextConfirmation()
@@ -52,6 +55,7 @@ export class Submission {
       if (!signal.aborted && !this.#isUnfinished) await stopped
       throw error
     }
+
     await writer.setCount(this.#count, signal)
     return this.#count
   }

@@ -67,11 +67,13 @@ export async function connect(target: SshTarget): Promise<SshConnection> {
 async function readGreeting(process: SshProcess, target: SshTarget): Promise<Greeting> {
   const { timeout = DEFAULT_TIMEOUT_MS } = target.settings
   const reader = new GreetingReader()
+
   let hasTimedOut = false
   const deadline = setTimeout(() => {
     hasTimedOut = true
     process.kill()
   }, timeout)
+
   const greeted = new Promise<Greeting>((resolve) => {
     process.receive = (piece) => {
       const greeting = reader.read(piece)
@@ -85,6 +87,7 @@ async function readGreeting(process: SshProcess, target: SshTarget): Promise<Gre
       timedOutAfter: hasTimedOut ? timeout : null,
     })
   })
+
   return Promise.race([greeted, ended]).finally(() => clearTimeout(deadline))
 }
 

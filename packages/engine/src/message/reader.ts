@@ -41,20 +41,24 @@ export class MessageReader {
       if (!(count >= 1 && count <= MAX_FRAMES)) throw new Error('The stream of messages is damaged')
       const body = at + 8 * (HEADER_FIELDS + count)
       if (data.length < body) break
+
       const message = readHeader(data, at)
       const sizes = readFrameSizes(data, at + 8 * HEADER_FIELDS, count)
       const size = sizes.reduce((sum, each) => sum + each, 0)
+
       if (body + size <= data.length) {
         message.frames = sliceFrames(data, body, sizes)
         found.push(message)
         at = body + size
         continue
       }
+
       if (size < LARGE_MESSAGE_BYTES) break
       message.frames = sizes.map((each) => Buffer.allocUnsafeSlow(each))
       this.#partialMessage = { message, frame: 0, filled: 0 }
       at = this.#fill(data, body, found)
     }
+
     // Copy the remainder, so that a few bytes do not keep a whole chunk alive
     return at < data.length ? Buffer.from(data.subarray(at)) : EMPTY
   }
@@ -70,6 +74,7 @@ export class MessageReader {
         this.#partialMessage = null
         break
       }
+
       const copied = data.copy(target, filled, at)
       at += copied
       if (filled + copied < target.length) {

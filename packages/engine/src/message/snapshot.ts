@@ -22,6 +22,7 @@ export function snapshot(value: unknown): unknown {
 function deepCopy(value: unknown, depth: number): unknown {
   if (typeof value !== 'object' || value === null) return value
   if (depth > MAX_DEPTH) throw new RangeError('too deep')
+
   const copy = <T>(each: T) => deepCopy(each, depth + 1) as T
   if (Array.isArray(value))
     return isTuple(value) ? tuple(value.map(copy)) : copyColumnType(value, value.map(copy))

@@ -126,6 +126,7 @@ function encodeIntegers(column: Column, type: string, bits: number): EncodedColu
   const isNullable = type !== type.toLowerCase()
   if (ArrayBuffer.isView(column) && !types.isFloat64Array(column))
     return ['array', column, isNullable ? type : null]
+
   const [least, limit] = /^u/i.test(type) ? [0, 2 ** bits] : [-(2 ** (bits - 1)), 2 ** (bits - 1)]
   let hasBigints = false
   for (let index = 0; index < column.length; index++) {
@@ -137,6 +138,7 @@ function encodeIntegers(column: Column, type: string, bits: number): EncodedColu
     }
     if (value < least || value >= limit) return null
   }
+
   if (hasBigints)
     return ['values', Array.from(column as unknown[], (value) => (isMissing(value) ? null : value)), type]
   const data = ArrayBuffer.isView(column) ? column : packNumbers(column, isNumber)

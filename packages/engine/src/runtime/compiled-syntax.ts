@@ -87,6 +87,7 @@ async function* driveAsyncGenerator(
   for (let next = resume; ; ) {
     const { done, value } = next()
     if (done) return value
+
     let isClosed = true
     try {
       let result: unknown

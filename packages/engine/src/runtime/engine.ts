@@ -126,6 +126,7 @@ export class Engine {
         })
       return
     }
+
     task.abort()
     this.#fail(task, createInterruptError())
     this.#runQueued()
@@ -139,15 +140,18 @@ export class Engine {
         this.#spinner?.begin()
         break
       }
+
       // Yield to the event loop, because a CANCEL for the next task may be waiting
       if (performance.now() - start > TIME_SLICE_MS) {
         this.#yieldToEventLoop()
         return
       }
+
       // Release the message, whose arrays may be large
       this.#waiting[this.#nextIndex++] = undefined
       this.#begin(message)
     }
+
     if (this.#nextIndex < this.#waiting.length && this.#nextIndex < 1024) return
     this.#waiting = this.#waiting.slice(this.#nextIndex)
     this.#nextIndex = 0
@@ -175,6 +179,7 @@ export class Engine {
     const task =
       this.#findStreamTask(message)?.resume(message.task) ?? new RunningTask(message.task, sendReport)
     this.#running.set(task.number, task)
+
     try {
       const value = this.#current.run(task, () => this.#perform(message, task))
       if (!isThenable(value)) {
@@ -210,6 +215,7 @@ export class Engine {
   #perform({ kind, frames }: IncomingMessage, task: RunningTask): unknown {
     const [what, ...rest] = decodeBody(frames) as [never, ...unknown[]]
     if (kind === KIND.CALL) return this.#call(what, rest)
+
     const callee = this.#functions.get(what)
     if (callee === undefined) throw new Error('The engine has not received this function')
     const loaded = callee.loaded ?? callee.load()
@@ -218,6 +224,7 @@ export class Engine {
       kind === KIND.LIST
         ? callEach(task, callee, work, args[0] as unknown[])
         : this.#callOnce(callee, work, args, task)
+
     if (typeof loaded === 'function') return run(loaded)
     return loaded.then((work) => {
       if (callee.definition.announce) sendToHost({ kind: KIND.LOADED, task: task.number, body: 'null' })

@@ -14,8 +14,10 @@ export function createInterruptError(): Error {
 }
 
 const MAX_CAUSES = 5
-/** The limits on the depth and number of nested errors that are sent. */
-const [MAX_INNER_DEPTH, MAX_INNER_ERRORS] = [3, 20]
+/** The maximum depth of nested errors that are sent. */
+const MAX_INNER_DEPTH = 3
+/** The maximum number of nested errors that are sent with each error. */
+const MAX_INNER_ERRORS = 20
 
 /** Serialises any thrown value. */
 export function serialiseError(error: unknown): ErrorBody {

@@ -13,14 +13,17 @@ import type { RunningTask } from './task.ts'
 
 type AnyIterator = Iterator<unknown> | AsyncIterator<unknown>
 
-/** The limits for one `pull` request. */
-const [MAX_PULL_ITEMS, MAX_PULL_BYTES, MAX_PULL_MS] = [32, 1_000_000, 5]
+// The limits for one `pull` request
+const MAX_PULL_ITEMS = 32
+const MAX_PULL_BYTES = 1_000_000
+const MAX_PULL_MS = 5
 
 /**
  * A generator's steps run in a script that SIGINT can stop, which costs 0.1 ms each. After `MIN_SHORT_STEPS`
  * consecutive steps shorter than `SHORT_STEP_MS`, the generator is called directly instead.
  */
-const [MIN_SHORT_STEPS, SHORT_STEP_MS] = [100, 2]
+const MIN_SHORT_STEPS = 100
+const SHORT_STEP_MS = 2
 
 interface OpenStream {
   readonly source: object | null
@@ -52,11 +55,13 @@ export class Streams {
           : describeValue(iterable)
       throw new TypeError(`stream() needs a generator, but the function returned ${what}`)
     }
+
     // A Readable's iterator adds its error listener only on the first `next()`, so an earlier error would be
     // uncaught. This listener prevents that, and the iterator still reports the error
     if (isReadable(source)) source.on('error', () => {})
     this.#openStreams.set(key, { source: iterable, iterator, task, isRunning: false, shortSteps: 0 })
     task.isStream = true
+
     // The stream was cancelled while its function was starting
     if (task.isAborted) await this.close(key)
   }
@@ -94,6 +99,7 @@ export class Streams {
     if (stream === undefined) return
     this.#openStreams.delete(key)
     stream.task.abort()
+
     const markEnded = () => {
       stream.task.hasEnded = true
     }
@@ -104,6 +110,7 @@ export class Streams {
       Promise.resolve()
         .then(() => stream.iterator.return?.())
         .then(markEnded, markEnded)
+
     // Destroy a Readable directly, because its iterator cannot do so while a `next()` is pending
     if (isReadable(stream.source)) stream.source.destroy()
   }

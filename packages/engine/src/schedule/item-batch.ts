@@ -55,6 +55,7 @@ export class ItemBatch implements Job {
     this.first = first
     this.items = items
     this.deaths = deaths
+
     const frames: Uint8Array[] = []
     const place = items.length === 1 ? `item ${first}` : 'items'
     const encoded = encode(items.length === 1 ? items[0] : items, frames, place)
@@ -140,6 +141,7 @@ export class ItemBatch implements Job {
     ]
     const failed = Object.keys(errors).length
     engineQueue.statistics.count(values.length - failed, failed, time)
+
     for (let offset = 0; offset < values.length; offset++) {
       const error = failed === 0 ? undefined : errors[offset]
       if (error !== undefined) this.#map.onTaskError(this.first + offset, error, engineQueue)

@@ -33,7 +33,8 @@ export class ProgressMeter {
   }
 
   #sendReport(): void {
-    const [time, count] = [performance.now(), this.#done + this.#failed]
+    const time = performance.now()
+    const count = this.#done + this.#failed
     const latest = ((count - this.#lastReport.count) / Math.max(0.001, time - this.#lastReport.time)) * 1000
     this.#perSecond =
       this.#perSecond === null ? latest : this.#perSecond + (latest - this.#perSecond) * SMOOTHING_FACTOR

@@ -142,6 +142,7 @@ export class Stream implements AsyncIterableIterator<unknown> {
       this.#owner = { engineQueue, process }
       process.streams++
     }
+
     try {
       await this.#run(request, this.#parts.queue)
     } catch (error) {
@@ -149,6 +150,7 @@ export class Stream implements AsyncIterableIterator<unknown> {
       if (wasStopped && request.engineQueue !== null) this.#closeAbandoned(request.engineQueue)
       throw error
     }
+
     const { signal } = this.#opener.options
     if (signal !== undefined) this.#removeAbortListener = onAbort(signal, () => this.#closeUnread())
   }

@@ -46,6 +46,7 @@ export function toTaskError(
       : ''
     return setCallSite(new SerializationError(body.message + note), origin)
   }
+
   const unknown = UNKNOWN_KINDS.find(
     ({ since, message }) => engine.protocol < since && message.test(body.message),
   )
@@ -56,6 +57,7 @@ export function toTaskError(
       new SerializationError(createOutdatedHostError(engine.name, unknown.feature).message),
       origin,
     )
+
   return new TaskError(addReplacementNote(body, engine, callee), engine.name, origin, item)
 }
 

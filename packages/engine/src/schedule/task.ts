@@ -91,6 +91,7 @@ export class Task implements Job {
   onReply(message: IncomingMessage, engineQueue: EngineQueue): void {
     const failed = message.kind === KIND.ERROR
     engineQueue.statistics.count(failed ? 0 : 1, failed ? 1 : 0, message.time)
+
     if (failed) {
       this.#fail(
         toTaskError(JSON.parse(String(message.frames[0])) as ErrorBody, engineQueue, {
@@ -100,6 +101,7 @@ export class Task implements Job {
       )
       return
     }
+
     if (this.callee !== null) recordDuration(this.callee, message.time)
     try {
       this.#resolve(this.decodeResult(message.frames))

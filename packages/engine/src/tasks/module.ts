@@ -43,6 +43,7 @@ function createMember(module: string, path: readonly string[]): object {
   const task: AnyFunction = () => {
     throw new Error(`${name} can only run in an engine. Call it with engines.run(…) or engines.map(…)`)
   }
+
   const functions = new Proxy(task, {
     get: (target, key) => {
       // JavaScript itself looks up these keys, so they are not treated as module members
@@ -52,6 +53,7 @@ function createMember(module: string, path: readonly string[]): object {
       return known
     },
   })
+
   const define = () => ({ kind: 'module', module, path }) as const
   register(functions, {
     name,

@@ -13,7 +13,9 @@ import type { Pointer, Ref } from '../raw/types.ts'
 export function version(): Version
 export function version(...extra: unknown[]): Version {
   checkOutputs('{ major, minor, patch } = zsys.version()', extra[0], extra.slice(1))
-  const [major, minor, patch]: [Ref<number>, Ref<number>, Ref<number>] = [[0], [0], [0]]
+  const major: Ref<number> = [0]
+  const minor: Ref<number> = [0]
+  const patch: Ref<number> = [0]
   C.zsys_version(major, minor, patch)
   return { major: major[0] ?? 0, minor: minor[0] ?? 0, patch: patch[0] ?? 0 }
 }

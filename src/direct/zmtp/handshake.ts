@@ -75,7 +75,9 @@ export interface Greeting {
  * @throws {@link ProtocolError} if the mechanism is not NULL.
  */
 export function parseGreeting(bytes: Buffer): Greeting | null {
-  const [first = 0xff, last = 1, major] = [bytes[0], bytes[SIGNATURE_SIZE - 1], bytes[SIGNATURE_SIZE]]
+  const first = bytes[0] ?? 0xff
+  const last = bytes[SIGNATURE_SIZE - 1] ?? 1
+  const major = bytes[SIGNATURE_SIZE]
   if (first !== 0xff || (last & 1) === 0) return { version: 1, size: 0 }
   if (major === undefined || bytes.length < MECHANISM_OFFSET) return null
   if (major < 3) return { version: major === 0 ? 1 : 2, size: MECHANISM_OFFSET }

@@ -61,10 +61,8 @@ function isBinary(name: OptionName): boolean {
 function emitGetter({ name: space, type, parameter }: Namespace, name: OptionName): string {
   const option: SocketOption = socketOptions[name]
   const { read, value } = ACCESSORS_BY_TYPE[option.type]
-  const [subject, details] = descriptions[name].text
-  const summary = `Returns ${subject}${option.type === 'flag' ? ' (1 or 0)' : ''}. ${details}`
   return [
-    formatComment([summary, '', `C: \`${space}_${name}\``, describeReadErrors(option)]),
+    formatComment([describeGetter(name), '', `C: \`${space}_${name}\``, describeReadErrors(option)]),
     `export function ${toCamelCase(name)}(${parameter}: ${type}): ${value} {\n`,
     `  return ${read}(pointer(${parameter}), '${name}')\n}\n`,
   ].join('')
@@ -115,8 +113,17 @@ function emitBinarySetter({ name: space, type, parameter }: Namespace, name: Opt
   ].join('')
 }
 
+function describeGetter(name: OptionName): string {
+  const { type, successor, unreadable }: SocketOption = socketOptions[name]
+  const [subject, details] = descriptions[name].text
+  if (successor || unreadable) return `Always throws instead of returning ${subject}. ${details}`
+  return `Returns ${subject}${type === 'flag' ? ' (1 or 0)' : ''}. ${details}`
+}
+
 function describeSetter(name: OptionName): string {
+  const { successor }: SocketOption = socketOptions[name]
   const [subject, details, summary] = descriptions[name].text
+  if (successor) return `Always throws instead of setting ${subject}. ${details}`
   return `${summary ?? `Sets ${subject}`}. ${details}`
 }
 

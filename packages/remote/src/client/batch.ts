@@ -98,6 +98,7 @@ async function recordAndSend(
 ): Promise<{ entries: readonly BatchOutcome[]; listed: readonly number[] }> {
   const oneway = onewayBindings.get(proxy)
   const { route, options } = oneway ?? getBinding(proxy)
+
   const calls: { method: string; args: unknown[] }[] = []
   const placeholders: Placeholder[] = []
   const list = record(
@@ -109,6 +110,7 @@ async function recordAndSend(
   )
   const listed = findCallIndexes(list, placeholders)
   if (calls.length === 0) return { entries: [], listed }
+
   const outcomes = await sendBatch(route, { calls, stop }, oneway ? { ...options, oneway: true } : options)
   // Calls that were skipped have no entry
   const entryOf = (index: number): BatchOutcome =>

@@ -87,6 +87,7 @@ export class ChannelTable {
     // Addresses from a nameserver must be checked against `reach`, too, because an untrusted peer may have
     // chosen that nameserver
     if (!canReach(reach, endpoint)) throw createOutOfReachError(endpoint)
+
     const id = channelId(endpoint, key)
     const channel = new Channel({
       endpoint,
@@ -109,6 +110,7 @@ export class ChannelTable {
       onOpening: (channel) => this.#restore(id, channel),
       onLost: () => lost?.(endpoint),
     })
+
     if (this.#channels.size >= MAX_IDLE_CHANNELS) this.#forgetIdle()
     this.#channels.set(id, channel)
     return channel

@@ -31,11 +31,10 @@ const LOST_LOOKUP_TIMEOUT_MS = 250
 const MIN_OUTDATED_AGE_MS = 250
 /** How long an instance may take to reply to a ping if there are other instances. */
 const PING_TIMEOUT_MS = 5000
-/**
- * The minimum intervals between lookups: the first applies while calls wait for a connection, and the second
- * while some instance is failing.
- */
-const [WAITING_REFRESH_MS, FAILING_REFRESH_MS] = [200, 1000]
+/** The minimum interval between lookups while calls wait for a connection. */
+const WAITING_REFRESH_MS = 200
+/** The minimum interval between lookups while some instance is failing. */
+const FAILING_REFRESH_MS = 1000
 
 interface LookupResult {
   channels: Channel[]

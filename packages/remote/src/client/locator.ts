@@ -77,12 +77,14 @@ export class Locator {
       // A service that has registered no interfaces is assumed to provide the requested interface
       const bareServices = named.filter((each) => each.interfaces.length === 0)
       const records = [...matches, ...bareServices.filter((each) => matchesOptions(each, options))]
+
       if (records.length > 0) {
         const endpoints = new Map(
           records.flatMap(({ address, service }) => address.map((each) => [each, service])),
         )
         return { channels: await this.#selectChannels(records, options.balance), endpoints }
       }
+
       exclude(createExclusion([...providers, ...bareServices], named))
       const remainingMs = end - performance.now()
       if (remainingMs <= 0) throw await this.#createNotFoundError(name, providers.length > 0)

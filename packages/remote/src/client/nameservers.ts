@@ -71,6 +71,7 @@ export class Nameservers {
   resolve(address: string): Promise<string> {
     const match = LAN_PATTERN.exec(address)
     if (!match) return Promise.resolve(address)
+
     const { discovery, verify } = this.#options
     this.#discoveryAbort ??= new AbortController()
     if (this.#isClosed) this.#discoveryAbort.abort()
@@ -80,6 +81,7 @@ export class Nameservers {
       outsideCalls(() =>
         discoverNameserver(match[1] === undefined ? [] : [match[1]], { ...discovery, signal }, verify),
       )
+
     this.#discoveries.set(address, pendingAddress)
     pendingAddress.then(
       (place) => this.#discoveredAddresses.set(address, place),

@@ -67,6 +67,7 @@ export class Outbox {
   async drain(timeout: number, confirm: () => void): Promise<void> {
     const failures: unknown[] = []
     this.#failures = failures
+
     let timer: NodeJS.Timeout | undefined
     const expiry = new Promise<void>((resolve) => {
       timer = isUnlimited(timeout)
@@ -81,6 +82,7 @@ export class Outbox {
     ])
     clearTimeout(timer)
     this.#isDrained = true
+
     if (failures.length === 0 && this.isEmpty) return
     const reason =
       failures.length > 0 ? quoteReason(failures[0]) : `they were not confirmed within ${timeout} ms`

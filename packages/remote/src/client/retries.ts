@@ -163,12 +163,15 @@ export class RetryPolicy {
   /** Resolves to the channel for the next attempt, or to null if there is none. */
   async #pickNextChannel(error: unknown, request: CallRequest, retries: RetryState): Promise<Channel | null> {
     const { tried } = retries
+    // If the daemon shut down or disconnected, and the caller has no other service to fall back to, the call
+    // may wait for a new daemon at the same address
     const mayHaveSuccessor = isInterrupted(error) && !this.#instances.hasFallback
-    // Count this retry. It is free only if the call never ran because its daemon shut down or disconnected,
-    // and the caller has no other service to fall back to
+    // Count this retry if no new daemon is expected, or if the call may have run
     if (!mayHaveSuccessor || error instanceof ConnectionLost) retries.left--
+
     const otherChannel = await this.#instances.pick(tried)
     if (otherChannel && !tried.has(otherChannel)) return otherChannel
+
     // The interface was withdrawn, so the call fails unless the nameserver knows another instance
     if (!mayHaveSuccessor && error instanceof Moved) return this.#instances.pickAfterLookup?.(tried) ?? null
     if (!mayHaveSuccessor && !(await waitForRetryDelay(error, request))) return null

@@ -169,6 +169,7 @@ export class ServiceRoute implements Route {
       attempts.push(result)
       return result
     }
+
     const callWithHooks = this.#instances.hooks.reduceRight<() => Promise<unknown>>(
       (inner, hook) => async () => hook(outgoing, inner),
       make,
@@ -224,11 +225,13 @@ export class ServiceRoute implements Route {
     } catch (error) {
       return outbox.addCast(Promise.reject(error as Error))
     }
+
     // Send a CAST if possible. If the interface was withdrawn, fall back to a one-way batch. A batch
     // gets a reply, so the call can be retried at another instance if the daemon refuses it
     const canCast = channel.isUsable && channel.meta(this.#interface)?.withdrawn !== true
     if (canCast && link.cast(createLinkCall(this.#target, method, args, options)))
       return void this.#session.checkOnewayCall(channel)
+
     const { once, batch } = asOnewayBatch(method, args, options)
     const request = { ...createRequest('', [], once), batch }
     const call = createLinkCall(this.#target, '', [], once)
@@ -236,6 +239,7 @@ export class ServiceRoute implements Route {
     const retries = createRetryState(request)
     call.recover = this.#retryPolicy.createHandler(call, { channel, request, retries })
     const { result } = link.startCallOrThrow(call, batch)
+
     // Check for a lost session only after the delivery, because a queued call has no session until it is
     // sent. Skip the check if the call was retried, because the retry makes its own check
     void result.then(

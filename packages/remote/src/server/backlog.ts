@@ -24,8 +24,10 @@ const NON_CALL_PACING = { stride: 16, slice: 5 * SLICE_MS }
 const MAX_LOOK_AHEAD_MS = 1000
 /** The slice limits are reset once the daemon has had no backlog for this long. */
 const FORGET_LIMITS_MS = 1000
-/** Beyond these limits, nothing more is read until some messages are handled. */
-const [MAX_QUEUED_MESSAGES, MAX_QUEUED_BYTES] = [32_768, 64 * 2 ** 20]
+/** Beyond this number of queued messages, nothing more is read until some are handled. */
+const MAX_QUEUED_MESSAGES = 32_768
+/** Beyond this number of queued bytes, nothing more is read until some messages are handled. */
+const MAX_QUEUED_BYTES = 64 * 2 ** 20
 
 /** Handles a message; `delay` is undefined if it has not waited. */
 type MessageHandler = (message: IncomingMessage, delay: QueueDelay | undefined) => void
@@ -84,6 +86,7 @@ export class Backlog {
     const looksAhead = hasCalls && (hasMore || waited > 0)
     if (hasCalls) this.cancellations.recordCancels(messages)
     else this.#catchUp(2 * messages.length)
+
     const mustWait = hasCalls ? this.#isBehind || looksAhead : this.#queues.length > 0
     const handledCount = mustWait
       ? 0
@@ -91,6 +94,7 @@ export class Backlog {
     this.#hasMore ||= hasCalls && hasMore
     if (looksAhead) this.#fallBehind(now)
     if (!this.#isBehind || !hasCalls) this.cancellations.clear()
+
     for (let index = handledCount; index < messages.length; index++) {
       const message = copyMessage(messages[index] as IncomingMessage)
       if (isCall(message)) this.#queuedCalls++
@@ -172,13 +176,15 @@ export class Backlog {
   #runSlice(start: number): () => SliceReport {
     const { duration, quota } = this.#limits
     const runningBefore = this.#countRunning()
-    let [handled, timeout] = [0, 0]
+    let handled = 0
+    let timeout = 0
     for (let now = start; handled < quota && now - start <= duration; now = performance.now()) {
       const delay = this.#handleNext(now)
       if (!delay) break
       if (!delay.isSkipped) handled++
       timeout = Math.max(timeout, delay.timeout)
     }
+
     const hasEmptiedQueue = this.#queues.length === 0
     return () => {
       this.#pausedAt = performance.now()

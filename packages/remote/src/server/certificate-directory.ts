@@ -127,9 +127,11 @@ export class CertificateDirectory {
     const startedAt = performance.now()
     const files = await this.#readFiles()
     if (this.#isClosed) return
+
     this.#scannedAt = startedAt
     const foundKeys = this.#updateClients(files)
     this.#warnOfCopies(files, foundKeys)
+
     let problem: Error | undefined
     for (const [key, client] of this.#clients) {
       if (foundKeys.has(key)) continue
@@ -138,6 +140,7 @@ export class CertificateDirectory {
       if (error) client.missingSince = undefined
       else this.#noteMissing(key, client)
     }
+
     this.#schedulePoll()
     this.#warnIfLasting(problem)
     if (this.#revokedKeys.size > 0) this.#options.endSessions(this.#revokedKeys)
@@ -170,7 +173,8 @@ export class CertificateDirectory {
   /** Warns of each file that was deleted, renamed or given a new key, if another file allows its old key. */
   #warnOfCopies(files: Files, foundKeys: ReadonlySet<string>): void {
     for (const [path, key] of this.#keysByPath) {
-      const [file, client] = [files.get(path), this.#clients.get(key)]
+      const file = files.get(path)
+      const client = this.#clients.get(key)
       if ((file && 'publicKey' in file && file.publicKey === key) || findReadError(files, path)) continue
       // A scan can miss both names of a file that is being renamed
       if (client && !foundKeys.has(key)) continue
@@ -184,6 +188,7 @@ export class CertificateDirectory {
         key: text,
       })
     }
+
     for (const [path, file] of files) if ('publicKey' in file) this.#keysByPath.set(path, file.publicKey)
   }
 

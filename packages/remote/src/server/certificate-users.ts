@@ -95,7 +95,8 @@ function indexUsers(clients: Exclude<CurveClients, string | CertificateStore>): 
 /** Reads the user from a certificate's metadata. The field `name` follows CZMQ's own examples. */
 function readUser(metadata: Iterable<readonly [string, string]> = []): User | null {
   const fields = new Map(metadata)
-  const [name, roles] = [fields.get('name'), fields.get('roles')]
+  const name = fields.get('name')
+  const roles = fields.get('roles')
   if (name === undefined && roles === undefined) return null
   return { name: name ?? '', roles: (roles ?? '').split(/[\s,]+/).filter((each) => each !== '') }
 }

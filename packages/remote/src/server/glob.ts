@@ -3,9 +3,13 @@
  * to the product of their lengths.
  */
 export function matchesGlob(pattern: string, text: string): boolean {
-  let [patternIndex, textIndex] = [0, 0]
-  /** The pattern position after the last star, and the text position up to which that star has matched. */
-  let [afterStar, starEnd] = [-1, 0]
+  let patternIndex = 0
+  let textIndex = 0
+  /** The pattern position after the last star. */
+  let afterStar = -1
+  /** The text position up to which the last star has matched. */
+  let starEnd = 0
+
   while (textIndex < text.length) {
     if (pattern[patternIndex] === '*') {
       afterStar = ++patternIndex

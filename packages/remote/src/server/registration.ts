@@ -107,6 +107,7 @@ export class Registration {
   constructor(daemon: RegisteredDaemon, options: RegistrationOptions) {
     this.#daemon = daemon
     this.#options = options
+
     const {
       certificate,
       context,
@@ -116,6 +117,7 @@ export class Registration {
     } = options
     const lease = Math.min(requestedLease, MAX_LEASE_MS)
     this.#leaseMs = lease
+
     const interval = Math.max(DEFAULT_HEARTBEAT.interval, Math.min(MAX_HEARTBEAT_INTERVAL_MS, lease / 3))
     this.#context = new Context({
       nameserver,
@@ -128,6 +130,7 @@ export class Registration {
       ...(certificate !== undefined && { certificate }),
       ...(context && { context }),
     })
+
     this.#renewTimer = setInterval(() => this.schedule(), lease / 3).unref()
   }
 
@@ -224,6 +227,7 @@ export class Registration {
       ...(data && { data }),
       ...legacyFields,
     }
+
     // If the connection to a nameserver is lost, let the daemon's shutdown cancel the call instead of waiting
     // for it
     const results = await this.#context.tellAll((each, isLost) =>
@@ -234,6 +238,7 @@ export class Registration {
         registerOptions,
       ),
     )
+
     const problems = results.flatMap((each) => (each.status === 'rejected' ? [each.reason as unknown] : []))
     const haveAllFailed = problems.length === results.length
     if (problems.length === 0) this.#handleSuccess()

@@ -110,14 +110,17 @@ function checkRule(rule: Rule, index: number, actions: readonly string[]): void 
   const complain = (text: string): never => {
     throw new ConfigurationError(`The rule ${index}, ${JSON.stringify(rule)}, ${text}`)
   }
+
   if (typeof rule !== 'object' || rule === null) complain('is not an object')
   const unknownField = Object.keys(rule).find((each) => !RULE_FIELDS.has(each))
   if (unknownField !== undefined)
     complain(`has ${unknownField}, which is not one of ${[...RULE_FIELDS].join(', ')}`)
+
   if ((rule.allow === undefined) === (rule.deny === undefined)) complain('must either allow or deny')
   for (const each of actionsOf(rule))
     if (each !== '*' && !actions.includes(each))
       complain(`has the action ${each}, not ${actions.join(', ')} or *`)
+
   for (const field of ['keys', 'users', 'roles', 'names'] as const) {
     const list: unknown = rule[field]
     const isList = Array.isArray(list) && list.every((each) => typeof each === 'string')

@@ -58,6 +58,7 @@ class ExceptionWatcher {
     this.#session = session
     this.#isDebugged = isDebugged
     this.#discardTimer = setInterval(() => this.#discardConsoleEntries(), DISCARD_CONSOLE_INTERVAL_MS).unref()
+
     // Find this library's directory. If a program has bundled the library, its functions cannot be
     // distinguished from the program's, and only Node's scripts count as internal
     const libraryPrefix =
@@ -68,6 +69,7 @@ class ExceptionWatcher {
       if (url.startsWith('node:') || url.startsWith(libraryPrefix)) this.#internalScripts.add(scriptId)
     })
     session.on('Debugger.paused', ({ params }) => this.#handlePause(params))
+
     session.connect()
     this.#receiverId = this.#getObjectId((...values: unknown[]) => {
       this.#received = values

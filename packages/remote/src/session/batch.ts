@@ -56,6 +56,7 @@ function executeBatchCall(
   const { within, extensions } = header
   const callHeader = { interface: name, object, on, method, args, within, extensions }
   const served = batch.createPart(callHeader)
+
   const recordFailure = (error: unknown): void => {
     executor.failCall(served, error)
     outcomes?.addFailure(error, executor.host.stacks)
@@ -76,6 +77,7 @@ function executeBatchCall(
     // The method has succeeded even if its result cannot be sent, so the batch continues
     return 'returned'
   }
+
   try {
     context.checkWanted()
     if (executor.host.getTraits(String(name), String(method)).oneway) {

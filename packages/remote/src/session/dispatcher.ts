@@ -78,6 +78,7 @@ export class Dispatcher {
         if (typeof header.answers === 'number') this.#link.calls.restartTimeout(header.answers)
         this.#link.sendFirst(pack('PART', { taken: true }))
         return
+
       case 'CALL':
       case 'CAST':
       case 'BATCH':
@@ -90,6 +91,7 @@ export class Dispatcher {
       case 'CANCEL':
         this.#handleCancel(header)
         return
+
       case 'NEXT':
         this.#handleNext(header)
         return
@@ -99,6 +101,7 @@ export class Dispatcher {
       case 'END':
         this.#handleEnd(packet)
         return
+
       case 'PING':
         this.#link.running.acknowledge(header)
         if (typeof header.id === 'number')

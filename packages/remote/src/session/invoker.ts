@@ -84,6 +84,7 @@ export class Invoker implements CallExecutor {
     let isDeferred = false
     let outcome: unknown
     const results: unknown[] = []
+
     const execute = (): unknown => {
       if (isDeferred) context.checkWanted()
       const result =
@@ -102,6 +103,7 @@ export class Invoker implements CallExecutor {
       else results.push(result)
       return result
     }
+
     try {
       outcome = traceIncomingCall(invocation, () => this.host.runHooks(invocation, execute))
       return outcome

@@ -134,6 +134,7 @@ export class Responder {
       sent.revoke()
       throw error
     }
+
     const hasReferences = sent.ids.length > 0
     if (typeof value === 'object' && value !== null && acceptsPipelinedCalls(value, served.header))
       this.#storeResultObject(id, { value, scope })
@@ -141,6 +142,7 @@ export class Responder {
     // reply is a short receipt. Storing larger ones would evict the replies of other calls after an outage
     if (keep || (hasReferences ? canStore(frames) : served.hasUpload && canStore(frames, MAX_RECEIPT_BYTES)))
       this.#replies.store(id, frames, hasReferences)
+
     this.#send(frames)
     served.succeed(sent)
   }

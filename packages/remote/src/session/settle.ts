@@ -25,6 +25,7 @@ export function settleCall(
     pending.resolve(result)
     return
   }
+
   let value: unknown
   try {
     const hasStreamOptions = pending.signal !== undefined || pending.ahead !== undefined
@@ -33,12 +34,14 @@ export function settleCall(
       hasStreamOptions ? receiveFor(createOwner(pending), table) : table,
     )
     const decode = (data: unknown): unknown => decoder.decode(data)
+
     const annotations = pending.annotated && decodeAnnotations(header, decode)
     if (annotations) pending.annotated?.(annotations)
     if (header.code !== 0) {
       pending.reject(decodeCallError(header, decode))
       return
     }
+
     value = decode(result)
     const refusal = pending.canRetry && pending.frames[1] === 'BATCH' ? findRefusal(value) : undefined
     if (refusal) pending.reject(refusal)

@@ -54,7 +54,8 @@ export class OrphanedCallback {
   }
 
   #isDoubled({ header: { method, args, within }, attachments }: CallbackCall): boolean {
-    const [previous, latest] = [this.#latest, [JSON.stringify([method, args, within]), attachments]]
+    const previous = this.#latest
+    const latest = [JSON.stringify([method, args, within]), attachments]
     if (previous === undefined) setImmediate(() => this.#forgetLatest())
     this.#latest = latest
     return isDeepStrictEqual(previous, latest)

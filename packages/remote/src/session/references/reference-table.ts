@@ -221,6 +221,7 @@ export class ReferenceTable implements References {
         this.#notifyReleased(id)
       },
     }
+
     const outflow = new Outflow(id, source, this.#port, events)
     this.outflows.set(id, outflow)
     this.hasHadStreams = true

@@ -128,10 +128,12 @@ function closeChildAtEndOfFile(stream: Socket, isUnread: () => boolean): void {
     stream.end(() => closePipe(stream))
     listener()
   }
+
   if ((Reflect.get(stream, '_readableState') as { ended?: boolean } | undefined)?.ended) {
     setImmediate(notifyChild)
     return
   }
+
   const push = stream.push.bind(stream)
   overrideMethod(stream, 'push', (chunk: unknown, encoding?: BufferEncoding) => {
     if (chunk === null) setImmediate(notifyChild)

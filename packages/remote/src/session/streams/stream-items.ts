@@ -3,11 +3,12 @@ import { type Frame, packText } from '../../protocol/messages.ts'
 import { serialiseValue } from '../serialised-values.ts'
 import type { ItemEncoder } from './stream-port.ts'
 
-/**
- * A message is full when it reaches one of these numbers of items, bytes or attachments. Its last item may
- * exceed the latter two.
- */
-const [MAX_BATCH_ITEMS, MAX_BATCH_BYTES, MAX_BATCH_FRAMES] = [64, 128 * 1024, 100]
+/** A message is full when it has this number of items. */
+const MAX_BATCH_ITEMS = 64
+/** A message is full when it reaches this number of bytes. Its last item may exceed the limit. */
+const MAX_BATCH_BYTES = 128 * 1024
+/** A message is full when it reaches this number of attachments. Its last item may exceed the limit. */
+const MAX_BATCH_FRAMES = 100
 
 /**
  * The items of a stream that are sent in one message. Each item is encoded and copied when it is added,

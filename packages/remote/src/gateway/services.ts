@@ -36,11 +36,10 @@ export interface CallTarget {
   readonly token?: string | undefined
 }
 
-/** The limits of the caches for interfaces that were found, and for those that no service provides. */
-const [FOUND_CACHE_LIMITS, MISSING_CACHE_LIMITS] = [
-  { maxSize: 10_000, ttlMs: 10_000 },
-  { maxSize: 1000, ttlMs: 1000 },
-]
+/** The limits of the cache for interfaces that were found. */
+const FOUND_CACHE_LIMITS = { maxSize: 10_000, ttlMs: 10_000 }
+/** The limits of the cache for interfaces that no service provides. */
+const MISSING_CACHE_LIMITS = { maxSize: 1000, ttlMs: 1000 }
 
 /** The limits of the cache of session proxies. When it is full, the least recently used proxy is evicted. */
 const SESSION_TABLE_LIMITS = { maxSize: 10_000, ttlMs: Number.POSITIVE_INFINITY }
@@ -155,6 +154,7 @@ export class InterfaceLocator {
     const keep = (): void => {
       if (getBinding(proxy).route.hasSession) this.#sessionProxies.set(key, proxy)
     }
+
     // Cache the proxy before introspecting, so that concurrent lookups with other tokens find it. `keep`
     // runs again afterwards, because `hasSession` may become true only once the proxy has connected
     keep()

@@ -15,8 +15,10 @@ export interface BodyOptions {
 
 /** The minimum average rate of a body. Otherwise a client could keep a request open by trickling bytes. */
 const MIN_BYTES_PER_SECOND = 1024
-/** The limits for discarding a rejected body: the total time, and the longest pause between chunks. */
-const [DISCARD_TIMEOUT_MS, DISCARD_IDLE_MS] = [30_000, 2000]
+/** The maximum total time for discarding a rejected body. */
+const DISCARD_TIMEOUT_MS = 30_000
+/** The longest pause between chunks while a rejected body is discarded. */
+const DISCARD_IDLE_MS = 2000
 
 /** Reads request bodies, and limits the memory that they use. */
 export class BodyReader {
@@ -46,6 +48,7 @@ export class BodyReader {
     return new Promise((resolve, reject) => {
       const chunks: Buffer[] = []
       let size = 0
+
       const end = (error?: Error): void => {
         timer.end()
         request.off('data', onData).off('end', end).off('close', onClose)
@@ -54,6 +57,7 @@ export class BodyReader {
         if (error) reject(error)
         else resolve(Buffer.concat(chunks))
       }
+
       const onClose = (): void => end(new HttpFailure(400, 'The client has closed the connection'))
       const timer = new BodyTimer(this.#options.timeout, end)
       const onData = (chunk: Buffer): void => {
@@ -64,6 +68,7 @@ export class BodyReader {
         const problem = this.#checkSize(size)
         if (problem) end(problem)
       }
+
       request.on('data', onData).once('end', end).once('close', onClose)
     })
   }
@@ -118,7 +123,8 @@ export function discardBody(request: IncomingMessage): Promise<void> {
       for (const each of [totalTimer, idleTimer]) clearTimeout(each)
       resolve()
     }
-    const [totalTimer, idleTimer] = [setTimeout(end, DISCARD_TIMEOUT_MS), setTimeout(end, DISCARD_IDLE_MS)]
+    const totalTimer = setTimeout(end, DISCARD_TIMEOUT_MS)
+    const idleTimer = setTimeout(end, DISCARD_IDLE_MS)
     request.once('end', end).once('close', end)
     request.on('data', () => idleTimer.refresh())
   })

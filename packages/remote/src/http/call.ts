@@ -38,6 +38,7 @@ export async function handleCall(
     response.writeHead(204).end()
     return
   }
+
   try {
     const { proxy, about: introspection } = await services.find(name, target)
     if (request.method !== 'POST') checkIdempotent(introspection, method)
@@ -46,11 +47,13 @@ export async function handleCall(
       : undefined
     const { args, ignored } = toArguments(input, method, description)
     if (ignored.length > 0) response.setHeader('x-czmq-ignored', formatIgnored(ignored))
+
     if (/\boneway\b/.test(String(request.headers['x-czmq-options']))) {
       void invoke(proxy, method, args, { ...options, oneway: true })
       response.writeHead(202).end()
       return
     }
+
     const member = introspection.attributes.includes(method) ? `.${method}` : method
     await sendResult(request, response, await invoke(proxy, member, args, { ...options, signal }))
   } catch (error) {

@@ -5,12 +5,15 @@ import { HttpFailure } from './failure.ts'
 
 type Decode = (body: Buffer, options: { maxOutputLength: number }) => Promise<Buffer>
 
-const [inflateZlib, inflateHeaderless] = [promisify(inflate), promisify(inflateRaw)]
+const inflateZlib = promisify(inflate)
+const inflateHeaderless = promisify(inflateRaw)
+/** The bits of a zlib header's first byte that name the compression method. */
+const METHOD_MASK = 0x0f
 /**
- * The mask and value that identify a zlib header by its first byte. A `deflate` body should have this header,
- * but some clients send raw deflate data without it.
+ * The method that identifies a zlib header. A `deflate` body should have this header, but some clients send
+ * raw deflate data without it.
  */
-const [METHOD_MASK, METHOD_DEFLATE] = [0x0f, 8]
+const METHOD_DEFLATE = 8
 
 const DECODERS: Readonly<Record<string, Decode>> = {
   gzip: promisify(gunzip),

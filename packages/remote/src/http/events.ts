@@ -30,8 +30,10 @@ export interface StreamFormat {
   failure(error: unknown): string
 }
 
-const [LINES_TYPE, EVENTS_TYPE] = ['application/x-ndjson', 'text/event-stream'] as const
-const [ENDED_ID, BROKEN_ID] = ['end', 'broken']
+const LINES_TYPE = 'application/x-ndjson'
+const EVENTS_TYPE = 'text/event-stream'
+const ENDED_ID = 'end'
+const BROKEN_ID = 'broken'
 /** The errors that calls fail with while a service is temporarily unavailable. */
 const TEMPORARY_ERRORS = [
   Busy,

@@ -39,6 +39,7 @@ export async function buildOpenApi(
       unavailable[name] = messageOf(error)
     }
   }
+
   const missingNames = Object.keys(unavailable).join(', ')
   const description =
     missingNames === '' ? {} : { description: `These interfaces could not be described: ${missingNames}` }
@@ -79,6 +80,7 @@ function describePaths(
   const pathOf = (member: string): string => `/call/${encodeURIComponent(name)}/${encodeURIComponent(member)}`
   const describeMember = (member: string): object => ({ tags: [name], summary: member })
   const paths: Paths = {}
+
   for (const each of attributes.filter(isMemberName)) {
     const get = {
       ...describeMember(each),
@@ -87,6 +89,7 @@ function describePaths(
     }
     paths[pathOf(each)] = { parameters: COMMON_PARAMETERS, get }
   }
+
   for (const [each, method] of Object.entries(methods).filter(([member]) => isMemberName(member))) {
     const sharedFields = { ...describeMember(each), description: String(method.docstring ?? '') }
     const operations = describeOperations(`${name}.${each}`, method, schemas)
@@ -113,6 +116,7 @@ function describeOperations(
   const required = args.filter((each) => !each.optional).map((each) => each.name)
   const properties = Object.fromEntries(args.map(({ name, type }) => [name, type]))
   const argumentsSchema = { ...schema?.arguments, type: 'object', properties, required }
+
   const responses = describeResponses(schema?.result ? schemas.embed(`${id}.result`, schema.result) : null)
   const upload = findUploadParameter(method, args)
   const content = {
@@ -120,6 +124,7 @@ function describeOperations(
     'application/json': { schema: (schema && !raw) || args.length > 0 ? argumentsSchema : ANY_ARGUMENTS },
     ...(upload && { 'application/octet-stream': {} }),
   }
+
   const queryArgs = upload ? args.filter(({ name }) => name !== upload) : []
   const post = {
     operationId: id,

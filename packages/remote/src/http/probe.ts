@@ -87,6 +87,7 @@ export class Prober {
         methods: null,
         reason: 'It was not registered by a daemon, so its protocol is unknown',
       }
+
     try {
       this.#proxy ??= await connectToInstance<MetricsApi>(this.#context, this.#record, METRICS)
       if (hasMetrics) return validateMetrics(await this.#read(this.#proxy))

@@ -68,11 +68,13 @@ export function writeFailure(request: IncomingMessage, response: ServerResponse,
     response.destroy()
     return
   }
+
   if (shouldRetry(request, error)) {
     const { type, failure } = selectFormat(request)
     response.writeHead(200, { 'content-type': type }).write(failure(error))
     return
   }
+
   const headers = error instanceof HttpFailure ? error.headers : {}
   for (const [name, value] of Object.entries(headers)) response.setHeader(name, value)
   if (statusOf(error) === 503) response.setHeader('retry-after', retryAfterSecondsOf(error))
@@ -99,6 +101,7 @@ async function sendStream(
     'x-accel-buffering': 'no',
   })
   response.flushHeaders()
+
   const items = stream[Symbol.asyncIterator]()
   // End the stream as soon as the client disconnects, because the next item may never arrive
   finished(response, () => void items.return?.())
@@ -106,6 +109,7 @@ async function sendStream(
     response.end()
     return
   }
+
   streamFormats.set(response, format)
   let last = format.end
   try {

@@ -21,13 +21,14 @@ import {
   type Summary,
 } from './views.ts'
 
-/** The maximum number of points in a small chart, and in a large one. */
-const [SMALL_CHART_POINTS, LARGE_CHART_POINTS] = [60, 300]
-/**
- * The polling intervals for an instance whose detail page is open, and for an instance that is listed in the
- * overview.
- */
-const [OPENED_POLL_MS, LISTED_POLL_MS] = [1000, 5000]
+/** The maximum number of points in a small chart. */
+const SMALL_CHART_POINTS = 60
+/** The maximum number of points in a large chart. */
+const LARGE_CHART_POINTS = 300
+/** The polling interval for an instance whose detail page is open. */
+const OPENED_POLL_MS = 1000
+/** The polling interval for an instance that is listed in the overview. */
+const LISTED_POLL_MS = 5000
 const CODE_NAMES: ReadonlyMap<string, string> = new Map(
   Object.entries(CODES).map(([name, code]) => [String(code), name]),
 )
@@ -51,6 +52,7 @@ export function buildSummary({ instances, nameservers, hasNameserver }: Snapshot
     inFlight: 0,
     tables: listTableTitles(instances),
   }
+
   for (const { state, series } of instances) {
     const { rate, errors, inFlight = 0 } = series.figures ?? {}
     states[state]++
@@ -81,10 +83,12 @@ export function buildOverview(
     .sort((one, other) => one.rank - other.rank)
   const entries: RankedInstance[] =
     query.get('group') === 'interface' ? groupByInterface(ranked, exposure) : ranked
+
   const slice = paginate(entries, query, ({ instance, group }) => {
     instance.requestPollWithin(LISTED_POLL_MS)
     return { ...buildInstanceRow(instance, exposure, SMALL_CHART_POINTS), ...(group && { group }) }
   })
+
   const isShown = ({ address, state }: NameserverRow): boolean =>
     matches(`nameserver ${state} ${address.toLowerCase()}`)
   return { ...slice, nameservers: nameservers.filter(isShown) }
@@ -113,6 +117,7 @@ function groupByInterface(ranked: readonly RankedInstance[], exposure: Exposure)
       if (instance.state === 'up') entry.group.healthy++
     }
   }
+
   return [...groups.values()]
     .sort((one, other) => one.rank - other.rank || compareNames(one.group.interface, other.group.interface))
     .flatMap(({ members }) => members)

@@ -13,11 +13,12 @@ import { Series } from './series.ts'
 import { TopErrorTracker } from './top-error.ts'
 import type { DownSince, State } from './views.ts'
 
+/** The minimum interval at which an instance's tables are polled. */
+const MIN_TABLES_INTERVAL_MS = 2000
 /**
- * An instance's tables are polled at an interval of `INTERVAL_PER_ROW_MS` times their number of rows, but at
- * least `MIN_TABLES_INTERVAL_MS`. Large tables are thus polled less often.
+ * The polling interval for tables is this times their number of rows, so large ones are polled less often.
  */
-const [MIN_TABLES_INTERVAL_MS, INTERVAL_PER_ROW_MS] = [2000, 1]
+const INTERVAL_PER_ROW_MS = 1
 
 /** The state, metrics and tables of one monitored instance. */
 export class Instance {
@@ -123,7 +124,8 @@ export class Instance {
 
   async #probe(context: Context, epoch: number): Promise<void> {
     if (epoch !== this.#epoch) return
-    const [begin, date] = [performance.now(), Date.now()]
+    const begin = performance.now()
+    const date = Date.now()
     if (begin >= this.#tablesDueAt) void this.#pollTables(context)
     this.pollDueAt = Number.POSITIVE_INFINITY
     this.#prober ??= new Prober(context, this.#record, () => {
@@ -176,12 +178,15 @@ export class Instance {
       this.tablesProblem = null
       return
     }
-    const [epoch, begin] = [this.#epoch, performance.now()]
+
+    const epoch = this.#epoch
+    const begin = performance.now()
     this.#tablesDueAt = Number.POSITIVE_INFINITY
     const reply = await connectToInstance<TablesApi>(context, this.#record, name)
       .then(async (proxy) => parseTables(await proxy.tables()))
       .catch((error: unknown) => truncate(messageOf(error)))
     if (epoch !== this.#epoch) return
+
     this.tablesProblem = typeof reply === 'string' ? reply : null
     if (typeof reply !== 'string') this.tables = reply
     const rows = this.tables.reduce((sum, each) => sum + each.rows.length, 0)

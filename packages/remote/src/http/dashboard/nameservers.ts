@@ -32,7 +32,9 @@ export class NameserverRows {
   async poll(): Promise<void> {
     if (this.#isPolling) return
     this.#isPolling = true
-    const [addresses, polledAt, byAddress] = [this.#context.nameservers, Date.now(), this.#byAddress]
+    const addresses = this.#context.nameservers
+    const polledAt = Date.now()
+    const byAddress = this.#byAddress
     const results = await this.#context.tellAll((each) =>
       call(each, { timeout: PROBE_TIMEOUT_MS, retries: 0 }).stat(),
     )

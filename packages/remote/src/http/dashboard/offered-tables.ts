@@ -18,10 +18,16 @@ export interface OfferedTable {
   readonly problems: number
 }
 
-/** The limits for one instance. */
-const [MAX_TABLES, MAX_ROWS, MAX_COLUMNS] = [20, 20_000, 50]
-/** Longer strings, and objects with more fields, are truncated with an ellipsis. */
-const [MAX_TEXT_LENGTH, MAX_FIELDS] = [500, 50]
+/** The maximum number of tables of one instance. */
+const MAX_TABLES = 20
+/** The maximum number of rows of one instance. */
+const MAX_ROWS = 20_000
+/** The maximum number of columns of a table. */
+const MAX_COLUMNS = 50
+/** Longer strings are truncated with an ellipsis. */
+const MAX_TEXT_LENGTH = 500
+/** Objects with more fields are truncated with an ellipsis. */
+const MAX_FIELDS = 50
 
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)

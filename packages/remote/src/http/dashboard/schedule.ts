@@ -6,11 +6,13 @@ import type { Instance } from './instance.ts'
 export const TICK_MS = 500
 /** The minimum interval between two polls of the same instance. */
 export const MIN_POLL_INTERVAL_MS = 1000
+/** The number of polls in a batch. */
+const BATCH_SIZE = 25
 /**
- * The number of polls in a batch, and how many of them may go to instances that have reached their
- * `pollDueAt`. The remaining polls go to the instances that have waited longest.
+ * The number of polls in a batch that may go to instances that have reached their `pollDueAt`. The remaining
+ * polls go to the instances that have waited longest.
  */
-const [BATCH_SIZE, MAX_EARLY_POLLS] = [25, 20]
+const MAX_EARLY_POLLS = 20
 /**
  * The maximum number of instances that get their first poll in one tick, in addition to the batch. A higher
  * number would delay the calls that the gateway forwards.

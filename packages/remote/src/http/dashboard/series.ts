@@ -45,6 +45,7 @@ export class Series {
     if (recentCounts && recentCounts.calls > 0) this.#lastActiveWindow = { time, counts: recentCounts }
     else if (this.#lastActiveWindow && this.#lastActiveWindow.time < time - HISTORY_MS)
       this.#lastActiveWindow = undefined
+
     const seconds = oldestSample ? (time - oldestSample.time) / 1000 : 0
     const period = this.#lastActiveWindow?.counts ?? counts
     const figures: Figures = {
@@ -61,6 +62,7 @@ export class Series {
         : 'start',
     }
     this.#figures = figures
+
     if (!recentCounts || figures.rate === null) return figures
     const p95 = figures.period === 'recent' ? figures.p95 : null
     this.#record([

@@ -31,10 +31,12 @@ export function buildTableView(
     )
     .sort((one, other) => compareNames(one.instance, other.instance))
   if (parts.length === 0) return null
+
   const columnsByName = new Map<string, Column>(
     parts.flatMap(({ table }) => table.columns.map((each) => [each.name, each])),
   )
   const columns = [...columnsByName.values()]
+
   const matches = createFilter(query)
   const rows = parts
     .flatMap(({ instance, table, reason }) =>
@@ -47,6 +49,7 @@ export function buildTableView(
     cells: columns.map(({ name }) => cells.get(name) ?? null),
     problem,
   }))
+
   const missingParts = parts.flatMap(({ instance, reason }) =>
     reason === null ? [] : [{ instance, reason }],
   )

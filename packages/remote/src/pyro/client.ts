@@ -130,6 +130,7 @@ export class PyroClient {
     const { serializer = 'serpent', maxMessageSize = 256 * 2 ** 20, callbacks = {} } = options
     const nameserver = parseLocation(options.nameserver ?? 'localhost', NAMESERVER_PORT)
     checkPort(callbacks.port ?? 0)
+
     this.#nameserver = formatUri(NAMESERVER, nameserver)
     this.#callbacks = new Callbacks({
       ...callbacks,

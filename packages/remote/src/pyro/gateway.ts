@@ -126,6 +126,7 @@ export class PyroGateway {
   static async start(given: PyroGatewayOptions): Promise<PyroGateway> {
     const options = checkOptions('A Pyro gateway', given, OPTIONS)
     checkGatewayOptions(options)
+
     const { context, names, tls, maxMessageSize = 16 * 2 ** 20, maxConnections = 100 } = options
     const sessions: SharedSessionState = {
       context,
@@ -137,6 +138,7 @@ export class PyroGateway {
     }
     const services = new InterfaceLocator(context, names)
     const key = options.key === undefined ? null : new GatewayKey(options.key)
+
     const listener = await Listener.start({
       ...options,
       host: stripBrackets(options.host ?? 'localhost'),

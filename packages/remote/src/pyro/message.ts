@@ -50,6 +50,7 @@ export function pack(header: Header, data: string | Uint8Array): Buffer {
   const length = Buffer.byteLength(data)
   const start = HEADER_BYTES + annotations.length
   const bytes = Buffer.allocUnsafe(start + length)
+
   bytes.set(ZEROS)
   bytes.writeUInt32BE(PROTOCOL_TAG, 0)
   bytes.writeUInt16BE(VERSION, 4)
@@ -61,6 +62,7 @@ export function pack(header: Header, data: string | Uint8Array): Buffer {
   bytes.writeUInt32BE(annotations.length, 16)
   if (hasId) bytes.write(correlationId.replaceAll('-', ''), 20, 'hex')
   bytes.writeUInt16BE(MAGIC, 38)
+
   if (annotations.length > 0) bytes.set(annotations, HEADER_BYTES)
   if (typeof data === 'string') bytes.write(data, start)
   else bytes.set(data, start)
@@ -157,15 +159,18 @@ export class MessageReader {
     const at = this.#start
     const bufferedBytes = this.#end - at
     if (bufferedBytes < 6) return null
+
     const version = bytes.readUInt32BE(at) === PROTOCOL_TAG ? bytes.readUInt16BE(at + 4) : 0
     if (version >= 44 && version <= 48)
       throw new Pyro4PeerError('The peer speaks Pyro4. Only Pyro5 is supported')
     if (version !== VERSION || (bufferedBytes >= HEADER_BYTES && bytes.readUInt16BE(at + 38) !== MAGIC))
       throw new BadRequest(`The peer does not speak Pyro5 (protocol ${VERSION})`)
     if (bufferedBytes < HEADER_BYTES) return null
+
     const size = bytes.readUInt32BE(at + 12) + bytes.readUInt32BE(at + 16)
     const refusal = this.#checkSize(size)
     if (!refusal && bufferedBytes < HEADER_BYTES + size) return null
+
     this.#bytesToDiscard = Math.max(0, HEADER_BYTES + size - bufferedBytes)
     this.#start = Math.min(this.#end, at + HEADER_BYTES + size)
     if (this.#start === this.#end) this.#buffer = EMPTY_BUFFER

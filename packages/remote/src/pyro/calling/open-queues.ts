@@ -83,6 +83,7 @@ export class OpenQueues {
       address = dialled
       this.#enforceLimit(address)
     }
+
     for (let delays: number[] = []; ; await pause(delays.shift() ?? 0, signal)) {
       signal.throwIfAborted()
       try {

@@ -178,15 +178,18 @@ export class PyroRoute implements Route {
       const refusals = calls.map(({ name }) => this.#checkMember(name, connection))
       const refusal = refusals.find((each) => each !== null)
       if (stop && refusal) return [refusal]
+
       const acceptedCalls = calls.filter((_, index) => refusals[index] === null)
       for (const each of acceptedCalls) await this.#export(each, connection)
       const args = acceptedCalls.map((each) => new Tuple([each.method, each.args, each.kwargs ?? null]))
       const request = { ...calls[0], method: '<batch>', args, kwargs: null, flags: FLAG.BATCH }
+
       if (options.oneway) {
         for (const part of stop ? [args] : args.map((each) => [each]))
           await connection.send({ ...request, args: part })
         return refusals.filter((each) => each !== null)
       }
+
       const outcomes = (await this.#runBatch(request, connection, { ...options, stop })).values()
       return refusals.map((each) => each ?? outcomes.next().value).filter((each) => each !== undefined)
     }
@@ -271,6 +274,7 @@ function toPyroCall(
       [name.slice(1), convert(Array.isArray(callArguments) ? callArguments[0] : callArguments)],
       null,
     ]
+
   const values: unknown[] = Array.isArray(callArguments)
     ? [...callArguments]
     : [new Keywords(callArguments as Record<string, unknown>)]

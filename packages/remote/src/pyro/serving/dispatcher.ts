@@ -91,6 +91,7 @@ export class Dispatcher {
       annotations: undefined,
       converter,
     }
+
     const oneway = (message.flags & FLAG.ONEWAY) !== 0
     const signal = oneway ? undefined : this.#endController.signal
     const annotated = (annotations: Header['annotations']): void => {
@@ -107,11 +108,13 @@ export class Dispatcher {
       annotated,
       trace: readTrace(annotations),
     }
+
     try {
       const run = (): unknown => this.#run(this.#read(message, serializer), reply, options)
       const result = await (access.around ? access.around(run, options) : run())
       if (oneway) discardStreams(result, 'ignored')
       if (oneway) return null
+
       const iterator = typeof result === 'object' && result !== null ? getStreamIterator(result) : null
       const value = iterator
         ? this.#openStream(reserveForIterator(result as object, iterator), reply)
@@ -128,7 +131,8 @@ export class Dispatcher {
     const { access, maxMessageSize, reserve } = this.#options
     if (message.flags & FLAG.BLOB)
       throw new BadRequest('SerializedBlob is not supported. Send the value itself')
-    const [data, builder] = [readPayload(message, maxMessageSize), new ValueBuilder(access.importer)]
+    const data = readPayload(message, maxMessageSize)
+    const builder = new ValueBuilder(access.importer)
     const request = parseRequest(serializer.read(data, builder))
     const refusal = reserve(data.length + builder.memory)
     if (refusal) throw refusal

@@ -163,6 +163,7 @@ export class Peer {
     const serializer = SERIALIZERS_BY_ID.get(message.serializer) ?? SERIALIZERS.serpent
     const reply = (type: number, value: PythonValue): Buffer =>
       pack({ type, serializer: serializer.id, sequence: message.sequence, flags: 0 }, serializer.write(value))
+
     try {
       const greeting = parseGreeting(message, this.#options.caller)
       clearTimeout(this.#timer)
@@ -171,9 +172,11 @@ export class Peer {
       const target = await access
         .open()
         .catch((error) => (error instanceof AccessDenied ? error : Promise.reject(error)))
+
       if (!access.isAnonymous) this.#limit = this.#options.maxMessageSize
       const limits = { maxMessageSize: this.#limit, reserve: (bytes: number) => this.#reserve(bytes) }
       this.#dispatcher = new Dispatcher({ ...this.#options, ...limits, greeting, access, target })
+
       // If access is denied, accept the connection but send no metadata. Python then requests the metadata
       // with a call, and that call raises `SecurityError`. Refusing the handshake could not raise that class,
       // because a refusal carries only text

@@ -54,6 +54,7 @@ export function createLocalTarget(name: string, object: object, members: Members
 /** Creates the target for a proxy of an interface or of a remote object. */
 export function createProxyTarget(proxy: object, introspection: Introspection, name: string): Target {
   const { route, options: proxyOptions } = findBinding(proxy) as ProxyBinding
+
   const batch = (calls: readonly TargetCall[], options: BatchOptions): Promise<unknown> => {
     const send = (): Promise<unknown> =>
       sendBatch(
@@ -63,6 +64,7 @@ export function createProxyTarget(proxy: object, introspection: Introspection, n
       )
     return options.oneway ? retryWhileBusy(send) : send()
   }
+
   const call: Target['call'] = (targetCall, options) => {
     const { member, method, args } = targetCall
     // Use `Object.assign`, because in Node 20 an object from two spreads is slow to create and to read
@@ -75,6 +77,7 @@ export function createProxyTarget(proxy: object, introspection: Introspection, n
     const isDeclared = member.oneway && route.uri !== undefined
     return isDeclared ? retryWhileBusy(send) : batch([targetCall], { ...options, oneway: true })
   }
+
   return {
     name,
     members: membersFromIntrospection(introspection),
@@ -117,6 +120,7 @@ export async function createReferenceTarget(value: object): Promise<Target> {
     if (!binding) return createLocalTarget('the object', value, membersOf(value) ?? new Map())
     return createProxyTarget(value, await introspect(value).catch(explainMissingIntrospection), 'the object')
   }
+
   const name = 'the function'
   if (!binding)
     return createLocalTarget(

@@ -21,12 +21,12 @@ export type ProxyImporter = (state: ProxyState) => unknown
  * from a call inside a batch, and from the dict that encodes bytes.
  */
 const ENVELOPE_DEPTH = 5
-/**
- * The maximum number of values in one message, and the number of values that a container counts as. The costs
- * reflect memory use: in V8, a list or dict takes about as much as 8 numbers, and a `Set`, `Map` or `Buffer`
- * as much as 24.
- */
-const [MAX_VALUES, CONTAINER_COST, LARGE_CONTAINER_COST] = [32_000_000, 8, 24]
+/** The maximum number of values in one message. */
+const MAX_VALUES = 32_000_000
+/** The number of values that a list or dict counts as. In V8, it takes about as much memory as 8 numbers. */
+const CONTAINER_COST = 8
+/** The number of values that a `Set`, `Map` or `Buffer` counts as, also by its memory use in V8. */
+const LARGE_CONTAINER_COST = 24
 const MAX_HASH_COLLISIONS = 1000
 
 export function createMalformedError(what: string): BadRequest {

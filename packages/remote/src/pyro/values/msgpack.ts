@@ -8,8 +8,10 @@ import { createMalformedError, decodeUtf8, type ValueBuilder } from './builder.t
 import { Complex, Float, isInt, type PythonValue, Tuple } from './python.ts'
 
 const EXTENSION_TYPE = { COMPLEX: 0x30, INTEGER: 0x31, TIMESTAMP: 0x32, DATE: 0x33 } as const
-/** Python's ordinals of `date(1970, 1, 1)` and `date.max`. */
-const [EPOCH_ORDINAL, MAX_ORDINAL] = [719_163, 3_652_059]
+/** Python's ordinal of `date(1970, 1, 1)`. */
+const EPOCH_ORDINAL = 719_163
+/** Python's ordinal of `date.max`. */
+const MAX_ORDINAL = 3_652_059
 
 /**
  * Parses one MessagePack value.
@@ -58,16 +60,21 @@ class Reader {
   #readValue(depth: number): unknown {
     this.#builder.count()
     const type = this.#data[this.#skip(1)] ?? 0
+
+    // These types include their value or length
     if (type < 0x80 || type >= 0xe0) return (type << 24) >> 24
     if (type < 0x90) return this.#readDict(type - 0x80, depth)
     if (type < 0xa0) return this.#readList(type - 0x90, depth)
     if (type < 0xc0) return this.#readString(type - 0xa0)
+
     if (type === 0xc1) throw createMalformedError('it has the unused type 0xc1')
     if (type < 0xc4) return type === 0xc0 ? null : type === 0xc3
     if (type >= 0xde) return this.#readDict(this.#readUnsigned(2 << (type - 0xde)), depth)
     if (type >= 0xdc) return this.#readList(this.#readUnsigned(2 << (type - 0xdc)), depth)
     if (type >= 0xd9) return this.#readString(this.#readUnsigned(1 << (type - 0xd9)))
     if (type >= 0xca && type < 0xd4) return this.#readNumber(type)
+
+    // The remaining types are bytes and extensions
     this.#builder.enter(depth)
     if (type < 0xc7)
       return this.#builder.bytes(Buffer.from(this.#readBytes(this.#readUnsigned(1 << (type - 0xc4)))))

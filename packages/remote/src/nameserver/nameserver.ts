@@ -114,12 +114,14 @@ export class Nameserver {
       } = options
       const peers = resolveKeys(peerAddresses)
       checkAddressSyntax('peers', peers)
+
       const rules = new Rules(options, ACTIONS)
       checkDeniedKeys(options.rules, options.certificate)
       if (options.rules?.some(({ users, roles }) => users ?? roles) && !hasClientCertificates(options))
         throw new ConfigurationError(
           'Rules with users or roles need the option clients: a nameserver identifies users only by their certificates',
         )
+
       daemon = await Daemon.start({ service: '/org/pycom/nameserver', ...others })
       const keys = new Set(peers.map((each) => splitKey(each).key))
       const isOpen = options.certificate === undefined
@@ -127,6 +129,7 @@ export class Nameserver {
         REPLICATION,
         new ReplicationService(registry, (key) => isOpen || keys.has(key ?? undefined)),
       )
+
       peer = new Peers(registry, { ...others, peers })
       const nameserver = new Nameserver(FROM_FACTORY, daemon, registry, peer, rules, !isOpen)
       nameserver.#beacon = await startAnnouncing(daemon.addresses, options)

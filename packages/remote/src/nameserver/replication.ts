@@ -18,8 +18,10 @@ interface ReplicationApi {
 }
 
 const ENTRIES_PER_BATCH = 500
-/** The initial and maximum delay before retrying an unresponsive peer. */
-const [MIN_RETRY_DELAY_MS, MAX_RETRY_DELAY_MS] = [100, 3000]
+/** The initial delay before retrying an unresponsive peer. */
+const MIN_RETRY_DELAY_MS = 100
+/** The maximum delay before retrying an unresponsive peer. */
+const MAX_RETRY_DELAY_MS = 3000
 /** How long a starting nameserver waits for a peer that sends nothing, before it serves calls. */
 const INITIAL_SYNC_TIMEOUT_MS = 2000
 const CONNECT_TIMEOUT_MS = 1000

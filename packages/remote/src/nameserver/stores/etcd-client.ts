@@ -44,7 +44,8 @@ export const fromBase64 = (text: string | undefined): string => Buffer.from(text
 
 /** gRPC's status code for an exceeded quota. */
 const GRPC_RESOURCE_EXHAUSTED = 8
-const [HTTP_NOT_FOUND, HTTP_TOO_MANY_REQUESTS] = [404, 429]
+const HTTP_NOT_FOUND = 404
+const HTTP_TOO_MANY_REQUESTS = 429
 /**
  * Asks the cluster member to end the watch if it loses contact with the leader. Such a member receives no
  * changes, so the watch would miss them.

@@ -15,8 +15,10 @@ interface History {
   newest: number
 }
 
-/** The interval for checking the watched member, and the delay before restarting a watch. */
-const [CHECK_INTERVAL_MS, RETRY_DELAY_MS] = [3000, 200]
+/** The interval for checking the watched member. */
+const CHECK_INTERVAL_MS = 3000
+/** The delay before restarting a watch. */
+const RETRY_DELAY_MS = 200
 
 /**
  * Keeps a local copy of the keys under a prefix, by watching one member of the cluster.
@@ -79,6 +81,7 @@ export class EtcdCluster {
       history.newest = Math.max(history.newest, Number(revision))
       return answer
     }
+
     if (history === this.#history) {
       this.#history = { newest: 0 }
       this.copy.resetRevisions()
@@ -133,6 +136,7 @@ export class EtcdCluster {
       () => void this.#checkWatch(endpoint, watchController),
       CHECK_INTERVAL_MS,
     ).unref()
+
     try {
       const request = { ...this.#range, start_revision: String(this.copy.revision + 1) }
       for await (const news of this.#client.watch(endpoint, request, watchController.signal)) {

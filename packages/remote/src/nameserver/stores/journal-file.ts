@@ -91,6 +91,7 @@ export class JournalFile {
       await this.#writeHeader()
       return
     }
+
     const content = await this.#handle.readFile()
     this.#size = content.lastIndexOf(0x0a) + 1
     const lines = content.subarray(HEADER.length, this.#size).toString('utf8').split('\n').slice(0, -1)
@@ -181,6 +182,7 @@ export class JournalFile {
       await rm(path, { force: true })
       throw StoreError.of(`The journal ${this.path} cannot be compacted`, error)
     }
+
     const oldHandle = this.#handle
     this.#handle = handle
     this.#size = content.length

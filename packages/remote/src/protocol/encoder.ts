@@ -84,6 +84,7 @@ export class Encoder {
   #encodePlainObject(value: object, depth: number): Json {
     const reference = this.#references.send(value)
     if (reference !== undefined) return withTag('ref', reference)
+
     const source = value as Record<string, unknown>
     let result: Record<string, Json> | null = null
     const keys = Object.keys(source)
@@ -97,6 +98,7 @@ export class Encoder {
         result = mayBeIndex(keys[0]) ? Object.assign(createSparseObject(), source) : { ...source }
       if (result) result[key] = json
     }
+
     result ??= source
     return '$' in result ? withTag('object', result) : result
   }

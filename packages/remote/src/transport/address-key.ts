@@ -21,7 +21,8 @@ const MAX_KEY_FILE_BYTES = 48
 export function resolveKey(given: string): string {
   const [, before, after = ''] = /^([^#]*)#(.*)$/s.exec(given) ?? []
   if (before === undefined) return /^\s*(?:ipc|inproc):/.test(given) ? given : given.trim()
-  const [endpoint, text] = [before.trim(), after.trim()]
+  const endpoint = before.trim()
+  const text = after.trim()
   // As in curveClient, a file takes precedence, because a path can look like a key
   if (isFile(text)) return `${endpoint}#${readKeyFile(endpoint, text)}`
   if (KEY_PATTERN.test(text)) return `${endpoint}#${text}`

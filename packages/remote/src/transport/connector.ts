@@ -22,7 +22,8 @@ const HEAD_START_MS = 250
 export const ROUND_MS = 2000
 /** The time after which an attempt is abandoned. */
 const ATTEMPT_TIMEOUT_MS = 10_000
-const [FIRST_RETRY_MS, MAX_RETRY_MS] = [100, 1000]
+const FIRST_RETRY_MS = 100
+const MAX_RETRY_MS = 1000
 
 /**
  * Returns the delay in milliseconds after a number of failed rounds. It has jitter, so that a daemon's
@@ -170,6 +171,7 @@ export class Connector {
       this.#schedule(ROUND_MS - HEAD_START_MS, () =>
         this.#schedule(HEAD_START_MS, () => this.#handleRoundTimeout(target)),
       )
+
     const socket: ClientSocket = createClientSocket(
       { target, isRetry: this.#failures > 0, reason: this.reason },
       this.#options,
@@ -182,6 +184,7 @@ export class Connector {
     )
     this.#attempts.set(socket, performance.now())
     this.#latestAttempt = socket
+
     try {
       socket.begin()
     } catch (error) {

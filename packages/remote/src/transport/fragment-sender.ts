@@ -92,12 +92,14 @@ export class FragmentSender {
     }
     if (!this.#remainingParts && !hasFrameLargerThan(frames, LARGE_FRAME_BYTES))
       return this.#sendAtOnce(frames)
+
     const name = orderKeyOf(frames)
     if (name !== undefined) this.#orderKeys.add(name)
     this.#blocksAllMessages ||=
       blocksLaterMessages(frames) ||
       (hasFrameLargerThan(frames, this.lineSpeed.frameBytes) &&
         !hasFrameLargerThan(frames, LARGE_FRAME_BYTES))
+
     if (!this.#remainingParts) return this.#begin(frames)
     this.#waiting.push(frames)
     return true

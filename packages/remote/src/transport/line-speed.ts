@@ -13,11 +13,13 @@ const MAX_FRAME_MS = 500
  * network may let a short burst pass quickly, so a small sample can overstate its speed.
  */
 const MAX_GROWTH_FACTOR = 4
+/** The lower bound for the number of unconfirmed parts. */
+const MIN_PARTS_IN_FLIGHT = 2
 /**
- * The bounds for the number of unconfirmed parts. The upper bound limits the memory that each end needs in
- * addition to the whole frame.
+ * The upper bound for the number of unconfirmed parts. It limits the memory that each end needs in addition
+ * to the whole frame.
  */
-const [MIN_PARTS_IN_FLIGHT, MAX_PARTS_IN_FLIGHT] = [2, 32]
+const MAX_PARTS_IN_FLIGHT = 32
 /** If a part takes longer than this, it delays other messages too much, so fewer parts are sent at once. */
 const SLOW_PART_MS = 400
 

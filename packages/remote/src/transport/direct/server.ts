@@ -65,6 +65,7 @@ export class DirectServerSocket extends ServerSocket {
   static listen(endpoints: readonly Endpoint[], options: ServerSocketOptions): DirectServerSocket {
     const isValid = (frames: readonly Buffer[]): boolean => findCommand(frames) !== undefined
     const settings = { ...createDirectOptions(options, LINGER_MS, getMaxFrameBytes(options)), isValid }
+
     const listeners = new Map<Endpoint, Listener>()
     try {
       // Bind TCP ports before IPC paths. If a port then turns out to be in use, no socket file is left behind
@@ -75,6 +76,7 @@ export class DirectServerSocket extends ServerSocket {
       for (const each of listeners.values()) each.close()
       throw error
     }
+
     return new DirectServerSocket(
       endpoints.flatMap((each) => listeners.get(each) ?? []),
       options.heartbeat,
@@ -133,11 +135,13 @@ export class DirectServerSocket extends ServerSocket {
       successor: null,
     }
     if (this.needsPeerAddresses) this.peerAddresses.set(id, connection.peerAddress)
+
     const earlierRoute = this.#routes.get(toRoutingKey(id))
     if (!earlierRoute) {
       this.#routes.set(toRoutingKey(id), route)
       return route
     }
+
     this.#refuseSuccessor(earlierRoute)
     route.held = []
     earlierRoute.successor = {

@@ -74,6 +74,7 @@ export class TestBed {
   /** Starts the nameserver, the daemon and the client. */
   static async start(options: TestBedOptions = {}): Promise<TestBed> {
     checkKnownOptions('A test bed', options, TEST_BED_OPTIONS)
+
     const context = new SocketContext()
     const store = new ClockStore()
     const nameserver = await Nameserver.start({
@@ -82,6 +83,7 @@ export class TestBed {
       store,
       grace: GRACE_MS,
     })
+
     const common = { nameserver: nameserver.address, context }
     try {
       const daemon = await Daemon.start({

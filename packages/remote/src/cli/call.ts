@@ -47,15 +47,18 @@ export async function callMethod(
       await printInterfaces(context, flags, streams)
       return
     }
+
     const proxy = pyro?.proxy(name) ?? (await createProxy(context, name, flags))
     if (method === undefined) {
       await printInterface(await introspect(proxy), streams)
       return
     }
+
     const named = flags.named === true
     const parameters = await fetchParameters(proxy, method, texts, named)
     if (!named) noteNamedArgument(texts, parameters, streams)
     const args = await parseArguments(texts, named, streams, parameters)
+
     const { wants, oneway = false } = flags
     // A one-way call has no reply, so a ping before it checks the connection, and a ping after it confirms
     // delivery

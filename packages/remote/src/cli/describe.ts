@@ -14,7 +14,8 @@ export async function printInterface(introspection: Introspection, streams: Stre
 
 function formatParameters(method: MethodDescription): string {
   const parameters = parametersOf(method).map(({ name, optional, type }) => {
-    const [text, mark] = [formatType(type), optional ? '?' : '']
+    const text = formatType(type)
+    const mark = optional ? '?' : ''
     return /^unknown(\[\])?$/.test(text) ? `${name}${mark}` : `${name}${mark}: ${text}`
   })
   return parameters.join(', ')

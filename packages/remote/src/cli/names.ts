@@ -126,6 +126,7 @@ export const watch: NamesAction = async ([prefix], flags, context, _, streams) =
   const filter = toFilter(flags, prefix)
   const isTable = isTerminal(streams) && !flags.json
   const headings = ['CHANGE', ...HEADINGS]
+
   // Size the columns for the services that exist now. If a longer name arrives later, only its row is
   // misaligned
   const existingRows = isTable
@@ -138,6 +139,7 @@ export const watch: NamesAction = async ([prefix], flags, context, _, streams) =
   )
   const formatRow = (row: readonly string[]): string =>
     isTable ? (alignColumns([row, widestCells])[0] ?? '') : row.map(printable).join('\t')
+
   if (isTable) await printLine(streams, formatRow(headings))
   for await (const { type, record } of context.nameserver().watch(filter))
     await printLine(

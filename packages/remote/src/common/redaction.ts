@@ -60,6 +60,7 @@ export class Secrets {
   add(value: unknown, self: unknown, isSecret: boolean = false, depth: number = 0): void {
     if (typeof value === 'string') this.#addText(value, isSecret)
     if (isSecret && (typeof value === 'number' || typeof value === 'bigint')) this.#texts.add(String(value))
+
     const seen = isSecret ? this.#seenAsSecret : this.#seen
     if (typeof value !== 'object' || value === null || depth > MAX_DEPTH || seen.has(value)) return
     if (types.isProxy(value)) return
@@ -67,6 +68,7 @@ export class Secrets {
       this.add(value.get(Object(self) as object), self, isSecret, depth + 1)
       return
     }
+
     seen.add(value)
     if (value instanceof URL) this.#addText(String(Reflect.get(URL.prototype, 'href', value)), isSecret)
     if (isSecret && ArrayBuffer.isView(value)) this.#addBytes(value)

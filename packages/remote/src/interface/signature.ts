@@ -26,10 +26,13 @@ export function parseDeclaredArguments(names: readonly string[]): Argument[] {
 export function readFunctionArguments(method: AnyFunction): Argument[] | null {
   const source = Function.prototype.toString.call(unwrap(method))
   if (/\{\s*\[native code\]\s*\}\s*$/.test(source)) return null
+
   const tokens = new Tokenizer(source)
-  let [previousToken, token] = [tokens.next(), tokens.next()]
+  let previousToken = tokens.next()
+  let token = tokens.next()
   if (previousToken?.text === 'async' && token?.kind === 'name')
     [previousToken, token] = [token, tokens.next()]
+
   // One parameter without parentheses
   if (previousToken?.kind === 'name' && token?.text === '=')
     return [{ name: previousToken.text, optional: false }]
@@ -44,7 +47,8 @@ function parseParameters(tokens: Tokenizer, first: readonly (Token | null)[]): A
   const rest = [...first]
   const next = (): Token | null => (rest.length > 0 ? (rest.shift() ?? null) : tokens.next())
   const parameters: Token[][] = [[]]
-  let [depth, isInside] = [0, false]
+  let depth = 0
+  let isInside = false
   for (let token = next(); token !== null; token = next()) {
     const text = token.kind === 'sign' ? token.text : ''
     if (isInside && depth === 1 && text === ')')

@@ -97,6 +97,7 @@ export class Metrics {
     const name = this.#work.has(idOf(wanted)) || this.#work.size < MAX_WORK_NAMES ? wanted : '(other)'
     const existingWork = this.#work.get(idOf(name))
     if (existingWork) return existingWork
+
     const entry: MethodMetrics = { ...createMetrics([interfaceName, name]), isWork: true }
     const work: WorkMetrics = {
       addInFlight: (change) => {

@@ -100,7 +100,8 @@ class Reader {
 
   #readDict(length: number, depth: number): unknown {
     this.#builder.enter(depth)
-    const [keys, values]: [unknown[], unknown[]] = [[], []]
+    const keys: unknown[] = []
+    const values: unknown[] = []
     while (keys.length < length) {
       keys.push(this.#readValue(depth + 1))
       values.push(this.#readValue(depth + 1))

@@ -152,11 +152,17 @@ export class RetryPolicy {
     const request = isRefusal(error) ? restartCastTimeout(attempt.request) : attempt.request
     if (error instanceof SessionExpired) this.#session.remember(channel)
     const { retries = createRetryState(request) } = attempt
-    if (retries.left <= 0 || !this.#mayRetry(error, channel, request)) return giveUp(error)
+
+    if (retries.left <= 0) return giveUp(error)
+    if (!this.#mayRetry(error, channel, request)) return giveUp(error)
+
     retries.tried.add(channel)
     retries.hasRetried = true
     const next = await limitToCall(this.#pickNextChannel(error, request, retries), request)
-    if (!next || performance.now() >= request.deadline || sent?.canResend === false) return giveUp(error)
+    if (!next) return giveUp(error)
+    if (performance.now() >= request.deadline) return giveUp(error)
+    if (sent?.canResend === false) return giveUp(error)
+
     return this.#route.startAttempt(next, withTimeLeft(request), retries).result
   }
 
@@ -182,8 +188,7 @@ export class RetryPolicy {
   #mayRetry(error: unknown, channel: Channel, { method, options }: CallRequest): boolean {
     if (options.signal?.aborted) return false
     if (error instanceof ServiceNotAvailable || isRefusal(error)) return true
-    return (
-      error instanceof ConnectionLost && (options.idempotent ?? this.#route.isIdempotent(channel, method))
-    )
+    if (!(error instanceof ConnectionLost)) return false
+    return options.idempotent ?? this.#route.isIdempotent(channel, method)
   }
 }

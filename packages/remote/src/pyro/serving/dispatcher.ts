@@ -79,10 +79,31 @@ export class Dispatcher {
    * reached its service. The connection is then closed, which is the only way to report the loss to Python.
    */
   async dispatch(message: Message, serializer: Serializer): Promise<Buffer | null> {
-    const { access, greeting, ahead = 0, timeout = Number.POSITIVE_INFINITY } = this.#options
-    const { sequence, correlationId, annotations } = message
-    const converter = new Converter(serializer.name, access.exporter)
-    const reply: Reply = {
+    const { access, greeting } = this.#options
+    const reply = this.#createReply(message, serializer)
+    const options = this.#createCallOptions(message, reply)
+    const { oneway } = options
+
+    try {
+      const run = (): unknown => this.#run(this.#read(message, serializer), reply, options)
+      const result = await (access.around ? access.around(run, options) : run())
+      if (oneway) {
+        discardStreams(result, 'ignored')
+        return null
+      }
+
+      const value = this.#openStreamOrConvert(result, reply)
+      return pack(reply, serializer.write(value))
+    } catch (error) {
+      if (oneway && isUndelivered(error)) throw error
+      reply.flags = FLAG.EXCEPTION
+      return oneway ? null : pack(reply, serializer.write(errorToException(error, serializer.name, greeting)))
+    }
+  }
+
+  #createReply({ sequence, correlationId }: Message, serializer: Serializer): Reply {
+    const converter = new Converter(serializer.name, this.#options.access.exporter)
+    return {
       type: MESSAGE_TYPE.RESULT,
       serializer: serializer.id,
       sequence,
@@ -91,14 +112,19 @@ export class Dispatcher {
       annotations: undefined,
       converter,
     }
+  }
 
-    const oneway = (message.flags & FLAG.ONEWAY) !== 0
+  /** Returns the options for a call. The annotations that the service sets are stored in `reply`. */
+  #createCallOptions({ flags, annotations, correlationId }: Message, reply: Reply): BatchOptions {
+    const { ahead = 0, timeout = Number.POSITIVE_INFINITY } = this.#options
+    const oneway = (flags & FLAG.ONEWAY) !== 0
     const signal = oneway ? undefined : this.#endController.signal
     const annotated = (annotations: Header['annotations']): void => {
       const currentReply = reply.read ?? reply
       currentReply.annotations = annotations
     }
-    const options = {
+
+    return {
       ahead,
       timeout,
       oneway,
@@ -107,23 +133,6 @@ export class Dispatcher {
       correlationId,
       annotated,
       trace: readTrace(annotations),
-    }
-
-    try {
-      const run = (): unknown => this.#run(this.#read(message, serializer), reply, options)
-      const result = await (access.around ? access.around(run, options) : run())
-      if (oneway) discardStreams(result, 'ignored')
-      if (oneway) return null
-
-      const iterator = typeof result === 'object' && result !== null ? getStreamIterator(result) : null
-      const value = iterator
-        ? this.#openStream(reserveForIterator(result as object, iterator), reply)
-        : convertResult(converter, result)
-      return pack(reply, serializer.write(value))
-    } catch (error) {
-      if (oneway && isUndelivered(error)) throw error
-      reply.flags = FLAG.EXCEPTION
-      return oneway ? null : pack(reply, serializer.write(errorToException(error, serializer.name, greeting)))
     }
   }
 
@@ -172,6 +181,14 @@ export class Dispatcher {
     if (method === 'close_stream') return this.#options.streams.get(id)?.()
     if (method === 'ping') return null
     throw new MethodNotFound(`${DAEMON} does not support this call`)
+  }
+
+  /** Returns the value that Python receives for a result. If the result is a stream, opens it. */
+  #openStreamOrConvert(result: unknown, reply: Reply): PythonValue {
+    const iterator = typeof result === 'object' && result !== null ? getStreamIterator(result) : null
+    return iterator
+      ? this.#openStream(reserveForIterator(result as object, iterator), reply)
+      : convertResult(reply.converter, result)
   }
 
   #openStream(iterator: AnyIterator, reply: Reply): PythonValue {

@@ -101,6 +101,7 @@ export class Locator {
     this.#seed ??= randomUUID()
     const key = typeof balance === 'object' ? balance.sticky : this.#seed
     const remainingRecords = records.length > MAX_CALLED_INSTANCES ? sortByWeight(records, key) : [...records]
+
     // Several services can have the same address
     const channels = new Set<Channel>()
     do {

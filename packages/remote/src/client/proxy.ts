@@ -91,6 +91,7 @@ export function makeProxy(route: Route, options: CallOptions, isReference: boole
       if (isHiddenName(name) || name.startsWith('_')) return undefined
       const cachedMember = members.get(name)
       if (cachedMember !== undefined) return cachedMember
+
       // A method that the peer has reported is visible to libraries, as on a local object
       if (isTestedName(name) && !route.getMemberKind?.(name) && isProbe(name, get)) return undefined
       const member =
@@ -102,6 +103,7 @@ export function makeProxy(route: Route, options: CallOptions, isReference: boole
       throw new TypeError('To set an attribute, use assign(proxy, name, value), which can be awaited')
     },
   })
+
   proxyBindings.set(proxy, { route, options })
   if (!isReference) markInterfaceProxy(proxy)
   return proxy

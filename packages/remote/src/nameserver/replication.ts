@@ -95,6 +95,7 @@ export class Peers {
       throw new ConfigurationError(
         `The peer ${peerWithoutKey} has no key. With CURVE it needs one: write ${peerWithoutKey}#<key>`,
       )
+
     this.#context = new Context({
       connectTimeout: CONNECT_TIMEOUT_MS,
       linger: LINGER_MS,

@@ -57,6 +57,7 @@ function read(depth: number): unknown {
 function readInteger(): number | undefined {
   const isNegative = input.bytes[input.offset] === MINUS
   if (isNegative) input.offset++
+
   const start = input.offset
   let value = 0
   for (
@@ -65,6 +66,7 @@ function readInteger(): number | undefined {
     byte = input.bytes[++input.offset] as number
   )
     value = value * 10 + byte - ZERO
+
   const digits = input.offset - start
   if (digits === 0 || digits > MAX_DIGITS || (input.bytes[start] === ZERO && (digits > 1 || isNegative)))
     return undefined

@@ -192,6 +192,7 @@ function findDeniedInterface(call: Invocation, rules: Rules<'call'>, provider: P
   const member = call.method.replace(/^[.=]/, '')
   const allows = (name: string): boolean => rules.allows('call', `${name}.${member}`, subject)
   if (call.interface !== null) return allows(call.interface) ? undefined : call.interface
+
   const target = IncomingCall.targetOf(call)
   const interfaces = target ? provider.interfacesOf(target) : []
   // An object can have several interfaces, and the caller may be allowed to use another of them

@@ -189,6 +189,7 @@ function formatFrames(frames: readonly StackFrame[]): string {
   for (const { self, privateFields, scopes } of frames)
     for (const each of [self, privateFields, ...scopes.map(({ variables }) => variables)])
       secrets.add(each, self)
+
   const lines = frames.flatMap(({ name, scopes }) => {
     const variables = scopes.flatMap((each) =>
       each.isOwn ? [...readOwnFields(each.variables, MAX_VARIABLES)] : [],

@@ -89,9 +89,11 @@ export class Invoker implements CallExecutor {
       if (isDeferred) context.checkWanted()
       const result =
         target === null ? this.host.invokeInterface(invocation) : invokeObject(target, invocation)
+
       // Save the current async context, which hooks may have changed. The result is encoded later, outside
       // the hooks, and needs that context then
       if (Object(result) === result) context.scope = captureScope()
+
       // Wait only for native promises. Other thenables, such as query builders, may run again for each `then`.
       // Subscribe before the hooks do, so that a stream is reserved before a hook takes it over
       if (result instanceof Promise)

@@ -78,6 +78,7 @@ export async function discoverNameserver(
   const controller = new AbortController()
   const end = (): void => controller.abort()
   options.signal.addEventListener('abort', end)
+
   try {
     beacon.subscribe(ANNOUNCEMENT_PREFIX)
     const nameserverSearch = new NameserverSearch(beacon, keys, (address) =>

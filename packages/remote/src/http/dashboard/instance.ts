@@ -124,6 +124,7 @@ export class Instance {
 
   async #probe(context: Context, epoch: number): Promise<void> {
     if (epoch !== this.#epoch) return
+
     const begin = performance.now()
     const date = Date.now()
     if (begin >= this.#tablesDueAt) void this.#pollTables(context)
@@ -133,6 +134,7 @@ export class Instance {
     })
     const result = await this.#prober.probe()
     if (epoch !== this.#epoch) return
+
     this.polledAt = begin
     this.#lastProbe = result
     this.#outage.record(result.up, date)
@@ -147,6 +149,7 @@ export class Instance {
       .filter((each) => !this.#isOwnCall(each))
     this.#topError.add(now, this.methods)
     this.series.add(now, sumCounts(this.methods))
+
     const series = new Map(
       now < this.detailedUntil ? this.methods.map((each) => [each, this.seriesOf(each)]) : [],
     )

@@ -72,6 +72,7 @@ export class EtcdCopy {
       this.records.delete(service)
       return
     }
+
     const modRevision = Number(pair.mod_revision)
     if (state?.revision === modRevision && this.records.get(service)) return
     const record = parseRecord(pair.value)

@@ -142,12 +142,14 @@ export class JournalFile {
   async #write(bytes: Buffer): Promise<void> {
     if (this.#fatalError) throw this.#fatalError
     await this.beforeWrite()
+
     try {
       await writeAll(this.#handle, bytes, this.#size)
     } catch (error) {
       await this.#handle.truncate(this.#size).catch((cause) => this.#markBroken(cause))
       throw StoreError.of(`The journal ${this.path} cannot be written`, error)
     }
+
     try {
       if (this.#sync === 'always') await this.#handle.datasync()
     } catch (error) {

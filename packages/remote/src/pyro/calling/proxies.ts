@@ -106,6 +106,7 @@ export class ProxyFactory {
         this.#queues.connect((onDial) => connectTo(uri, origin, { ...attempt, onDial }), signal),
       )
     }
+
     const queue: CallQueue = new CallQueue({ label: text, connectTimeout, connect })
     const route = new PyroRoute(text, queue, this.#options)
     // Release the connection when the route is garbage-collected. The proxy may be collected earlier, while

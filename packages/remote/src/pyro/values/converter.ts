@@ -106,6 +106,7 @@ export class Converter {
         throw this.#createUnsupportedError('keys that are not strings')
       dict.set(key, this.convert(each, depth))
     }
+
     const name = dict.get('__class__')
     // If `__class__` names one of Pyro's classes, Python turns the dict into an object, such as a proxy that
     // connects to any address. Python also accepts the class name as bytes, so reject any name that is not a

@@ -47,6 +47,7 @@ export function reserveForIterator(stream: object, iterator: AnyIterator): AnyIt
   const reservation = reserveStream(stream, 'result')
   if (!(reservation instanceof FlowReservation)) return iterator
   reservation.lock()
+
   let isRefused = false
   return {
     next() {

@@ -43,6 +43,7 @@ export async function requestExec(
   const { cwd, sudo, shell, onError, timeout, maxOutput } = options
   const { input, signal, sinks } = streams
   const env = await readVariables(options.env)
+
   const waiting = new AbortController()
   let hasBegun = false
   let cancel = () => {}
@@ -54,6 +55,7 @@ export async function requestExec(
     hasBegun = !signal.aborted
     return hasBegun
   }
+
   const read = input && { read: async () => (await input.next()).value ?? null }
   try {
     signal.throwIfAborted()
@@ -85,12 +87,14 @@ export async function serveExec(
   signal: AbortSignal,
 ): Promise<ReplyParts> {
   const { command, cwd, sudo, shell, onError, timeout, maxOutput, env, read, stdout, stderr } = sent
+
   const controller = new AbortController()
   const abort = () => controller.abort()
   // No timeout is needed, because heartbeats detect a lost client
   const limits = { timeout: Number.POSITIVE_INFINITY, signal }
   if (!(await call(sent.begin, limits)())) abort()
   call(sent.cancelled, limits)().then(abort, abort)
+
   const reply = await device.exec(command, {
     ...{ cwd, sudo, shell, onError, timeout, signal: controller.signal },
     // A client cannot raise the device's limit

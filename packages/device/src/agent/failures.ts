@@ -111,6 +111,7 @@ export function deserializeError(cause: unknown, device: string, signal?: AbortS
   if (!(cause instanceof RemoteError)) return cause
   const { message, type, data } = cause
   if (isErrorDetails(data)) return rebuildError(message, type, { ...data, cause })
+
   const about = { device, cause }
   if (cause instanceof RemotelyCancelled && signal?.aborted)
     return new Cancelled('The signal was aborted', { ...about, delivered: 'unknown' })
@@ -120,9 +121,11 @@ export function deserializeError(cause: unknown, device: string, signal?: AbortS
       ...about,
       delivered: 'unknown',
     })
+
   // Unlike other denials, a revocation also ends commands that are running
   if (cause instanceof AccessDenied && message.includes('certificate has been removed'))
     return new DeviceError(message, { ...about, delivered: 'unknown' })
+
   // Invalid arguments, or a caller that is not allowed to use devices
   if (type === 'TypeError') return new TypeError(message, { cause })
   return type === 'RangeError' ? new RangeError(message, { cause }) : new DeviceError(message, about)

@@ -42,10 +42,12 @@ export async function agent(flags: AgentFlags): Promise<void> {
     facts: createFactsReader(flags),
   }
   const options = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined))
+
   const devices = await loadInventory(flags)
   const started = await Agent.start({ ...options, nameserver, address, devices }).catch((error: unknown) => {
     throw error instanceof ConfigurationError ? new UsageError(error.message) : error
   })
+
   try {
     await Promise.race([started.registered, waitForInterrupt()])
     if (!interruption.aborted) await print(`${started.service} is at ${started.addresses.join(', ')}\n`)

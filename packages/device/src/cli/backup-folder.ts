@@ -41,7 +41,8 @@ export class BackupFolder {
   async save(device: string, configuration: string): Promise<Change> {
     const file = this.files.get(device)
     if (file === undefined) throw new RangeError(`The folder has no file for ${JSON.stringify(device)}`)
-    const [path, text] = [join(this.path, file), `${configuration}\n`]
+    const path = join(this.path, file)
+    const text = `${configuration}\n`
     const before = await readAndRestrict(path)
     if (before === text) return { file, change: 'unchanged', added: 0, removed: 0 }
     await this.#replace(path, text)
@@ -89,7 +90,8 @@ export function assignFileNames(
   existing: readonly string[],
 ): Map<string, string> {
   const folded = (name: string) => name.normalize('NFD').toUpperCase().toLowerCase()
-  const [present, taken] = [new Set(existing), new Set(existing.map(folded))]
+  const present = new Set(existing)
+  const taken = new Set(existing.map(folded))
   return new Map(
     devices.map((device) => {
       const plain = escapeFileName(device)
@@ -114,7 +116,8 @@ function countChanges(before: string, after: string): Pick<Change, 'added' | 're
   const counts = new Map<string, number>()
   for (const line of before.split('\n')) counts.set(line, (counts.get(line) ?? 0) - 1)
   for (const line of after.split('\n')) counts.set(line, (counts.get(line) ?? 0) + 1)
-  let [added, removed] = [0, 0]
+  let added = 0
+  let removed = 0
   for (const count of counts.values())
     if (count > 0) added += count
     else removed -= count

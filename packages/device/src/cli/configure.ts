@@ -27,20 +27,24 @@ export interface ConfigureFlags extends OutputFlags, Pick<ConfigureOptions, 'onE
 export async function configure(file: string, flags: ConfigureFlags): Promise<void> {
   const fill = loadTemplate(file)
   const inventory = await loadInventory(flags)
+
   // Fill in all templates first, so that a missing value is found before any device is changed
   const usable = [...inventory].filter(({ error }) => error === undefined)
   const lines = new Map(usable.map((entry) => [entry.name, fill((name) => requireField(entry, name))]))
   const linesFor = ({ name }: Entry) => lines.get(name) ?? []
+
   if (flags.diff) {
     const work: Work<string[]> = (device, entry, signal) => device.diff(linesFor(entry), { signal })
     return runOnAll(inventory, work, toDiffResult, { ...flags, effect: 'reads' })
   }
+
   const { onError, confirm: minutes } = flags
   const options = {
     ...toConfirmOptions(flags),
     ...(onError && { onError }),
     ...(minutes && { confirm: minutes }),
   }
+
   let mayExpectConfirmation = false
   const work: Work<Reply[]> = async (device, entry, signal) => {
     const { configuration } = await queueOf(device).connection.resolveProfile(signal)
@@ -54,6 +58,7 @@ export async function configure(file: string, flags: ConfigureFlags): Promise<vo
     if (replies.length === 0 && configuration?.confirm !== undefined) mayExpectConfirmation = true
     return replies
   }
+
   const trial = ` on trial: the device rolls back in ${pluralize(minutes ?? 0, 'minute')} unless czmq-device confirm follows`
   const describe = ({ length }: readonly Reply[]) =>
     `${pluralize(length, 'line')} sent${minutes && length > 0 ? trial : ''}`
@@ -61,6 +66,7 @@ export async function configure(file: string, flags: ConfigureFlags): Promise<vo
     ...flags,
     summary: formatChangeSummary,
   })
+
   if (mayExpectConfirmation)
     printDiagnostic(
       'czmq-device: a file without settings confirms no trial commit. If one is pending, run czmq-device confirm',
@@ -107,18 +113,21 @@ function toChangeResult(
   { strict, confirm: minutes }: ConfigureFlags,
 ): Result {
   if (error) return toFailedResult(device, error)
+
   const refused = value
     .filter(({ ok, unclear }) => !ok && (strict || !unclear))
     .map(Reply.hidden)
     .map(({ command, text }) => `${hideSecrets(command.trim(), {})}: ${hideSecrets(text, {})}`)
   const ok = refused.length === 0
   const { length: unclear } = value.filter((reply) => reply.unclear)
+
   const replies = value.map((reply) => ({
     command: reply.command,
     ok: reply.ok,
     ...(reply.unclear && { unclear: true }),
     text: reply.text,
   }))
+
   const unclearNote = unclear > 0 ? `, ${pluralize(unclear, 'unclear reply', 'unclear replies')}` : ''
   return {
     device,

@@ -49,6 +49,7 @@ export function createProgram(): Command {
     .showHelpAfterError('(--help lists all options)')
     .configureOutput({ outputError: (text, write) => write(`${hideValues(text.trimEnd())}\n`) })
     .addHelpText('after', HELP_FOOTER)
+
   const commands = [
     createRunCommand(),
     createExecCommand(),
@@ -62,6 +63,7 @@ export function createProgram(): Command {
     createAgentCommand(),
   ]
   for (const each of commands) all.addCommand(each.copyInheritedSettings(all))
+
   for (const each of all.commands.filter(takesCommand))
     each.showHelpAfterError('(quote a command that has its own options; --help lists all options)')
   for (const each of [all, ...all.commands]) each.exitOverride().helpOption('-h, --help', 'print this help')

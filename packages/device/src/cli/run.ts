@@ -56,6 +56,7 @@ export async function runOnAll<T>(
   { limit, json, detail, summary = formatSummary, effect = 'changes', isImmediate, isLive }: WorkOptions,
 ): Promise<void> {
   if (effect === 'changes') requireOutput()
+
   const names = [...inventory].map(({ name }) => name)
   const progress = isLive ? null : new Progress(names.length, detail)
   const results = new Map<string, Result>()
@@ -67,12 +68,14 @@ export async function runOnAll<T>(
       () => progress?.markStopped(),
     )
   }
+
   const options = { signal: interruption, ...(limit !== undefined && { limit }) }
   for await (const outcome of inventory.run(isImmediate ? markImmediate(watched) : watched, options)) {
     const result = toResult(outcome)
     if (outcome.error instanceof Cancelled) stopped.push(outcome.error)
     else results.set(outcome.device, result)
     progress?.recordOutcome(result.failure !== null)
+
     if (!json) continue
     progress?.clear()
     const messages = warnings.get(outcome.device)?.map(({ message }) => message) ?? []
@@ -80,12 +83,14 @@ export async function runOnAll<T>(
     progress?.resume()
   }
   progress?.clear()
+
   // Print in inventory order, not in order of completion
   const sorted = names.flatMap((name) => results.get(name) ?? [])
   for (const [name, all] of warnings) for (const { message } of all) printDiagnostic(`${name}: ${message}`)
   if (!json) sorted.forEach(printStderr)
   if (!json) await print(summary(sorted, names.length === 1))
   if (!json) reportFailures(sorted, names.length)
+
   if (sorted.some(({ failure }) => failure !== null)) markFailure()
   if (stopped.length === 0 || (effect === 'reads' && isOnlyReaderGone())) return
   requireOutput()

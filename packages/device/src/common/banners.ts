@@ -13,7 +13,8 @@ const BANNER =
 export function findBannerLines(lines: readonly string[]): Set<number> {
   const text = lines.join('\n')
   const found = new Set<number>()
-  let [position, index] = [0, 0]
+  let position = 0
+  let index = 0
   for (const { 0: banner, index: start } of text.matchAll(BANNER))
     for (; position < start + banner.length; index++) {
       if (position > start) found.add(index)

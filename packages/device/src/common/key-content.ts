@@ -59,7 +59,8 @@ export function describeKeyAsPath(option: string): string {
 /** Returns the numbers of the lines that continue a key. An inventory would take them for names of devices. */
 export function findKeyLines(text: string): Set<number> {
   const lines = new Set<number>()
-  let [line, end] = [1, 0]
+  let line = 1
+  let end = 0
   for (const { 0: block, index } of text.matchAll(BLOCK)) {
     if (!containsKey(block)) continue
     line += text.slice(end, index).split('\n').length - 1

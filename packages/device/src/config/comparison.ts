@@ -37,10 +37,13 @@ export class Comparison {
     if (all.length === 0 && wanted.length === 0) return NO_CHANGE
     const dialect = this.#dialect
     const { implied, keepsOptions, ordered } = dialect.grammar
+
     const surviving = this.#omitDeleted(all, outer)
     const owners = this.#findRemovedOwners(surviving, wanted)
     const deletedPrefixes = owners.size === 0 ? outer : new PrefixSet(owners.keys(), outer)
     const running = this.#omitDeleted(surviving, deletedPrefixes).filter(({ line }) => !owners.has(line))
+
+    // Pair running statements with wanted ones, and compare the children of each pair
     const pair = block !== null && findFirstMatch(block, ordered) !== null ? pairOrderedBlock : pairStatements
     const pairs: Pairs = new Map(
       [...pair(running, wanted, dialect.grammar)].filter(([from, to]) => !this.#mustRebuild(from, to)),
@@ -51,6 +54,7 @@ export class Comparison {
         this.compare(from.children, to.children, from.line, deletedPrefixes),
       ]),
     )
+
     const added = wanted.filter((each) => !changes.has(each))
     const replaced = findReplaced(
       running.filter((each) => !pairs.has(each)),
@@ -65,6 +69,7 @@ export class Comparison {
       }),
       ...[...owners].reverse().map(([name, statement]) => ({ line: this.#negate(name), statement })),
     ])
+
     // `no ip http server` can be both a removal and a wanted line, so send it only once
     const sent = new Set(remove.flatMap(({ line, inside }) => (inside ? [] : [line])))
     const withOptions = new Set([...replaced].map(({ line }) => findFirstMatch(line, keepsOptions)))
@@ -80,6 +85,7 @@ export class Comparison {
         : []
       return [...reset, this.#buildAddition(each)]
     })
+
     return { remove, add }
   }
 
@@ -112,7 +118,8 @@ export class Comparison {
       findFirstMatch(from.line, lasting) !== null
     )
       return false
-    const [removed, added] = [subtract(from.children, to.children), subtract(to.children, from.children)]
+    const removed = subtract(from.children, to.children)
+    const added = subtract(to.children, from.children)
     const replaced = findReplaced(removed, added, this.#dialect)
     return (
       removed.some(

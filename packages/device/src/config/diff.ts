@@ -18,12 +18,11 @@ const INTERFACE_LINE = /^(int[a-z]*) ([a-z-]+) ?(\d.*)$/i
  */
 export function diffBlocks(running: string, wanted: string, dialect: Dialect): string[] {
   const { grammar } = dialect
-  const [allFrom, allTo] = [
-    parseStatements(running, 'running', dialect),
-    parseStatements(wanted, 'desired', dialect),
-  ]
+  const allFrom = parseStatements(running, 'running', dialect)
+  const allTo = parseStatements(wanted, 'desired', dialect)
   const isWritable = ({ line }: Statement) => findFirstMatch(line, grammar.generated) === null
-  const [from, to] = [allFrom.filter(isWritable), allTo.filter(isWritable)]
+  const from = allFrom.filter(isWritable)
+  const to = allTo.filter(isWritable)
   if (to.length === 0) throw emptyConfigurationError()
   checkChangedLines(subtract(from, to), subtract(to, from), grammar)
   const edits = moveEnablingLast(orderEdits(new Comparison(dialect).compare(from, to), to, grammar), from)
@@ -62,14 +61,17 @@ function orderEdits({ remove, add }: Change, wanted: Statements, grammar: Gramma
     const name = definitions[rankOf(each)]?.exec(each.line)?.[1]
     return name === undefined ? null : `${rankOf(each)} ${name}`
   }
+
   const defined = new Set([null, ...(remove.length === 0 ? [] : wanted.map(nameOf))])
   const removesDefinition = ({ statement, inside }: Edit) =>
     inside === undefined && !defined.has(nameOf(statement))
+
   const byRank = (edits: readonly Edit[]) => {
     const ranks = [...definitions, null].map((): Edit[] => [])
     for (const each of edits) ranks.at(rankOf(each.statement))?.push(each)
     return ranks
   }
+
   const removals = remove.filter((each) => !removesDefinition(each))
   const isLate = ({ statement, inside }: Edit) =>
     !inside && findFirstMatch(statement.line, removedLast) !== null

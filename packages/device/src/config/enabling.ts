@@ -11,7 +11,8 @@ const ENABLING_LINE = /^(no|undo) (neighbor \S+ )?shutdown\b/
 export function moveEnablingLast(edits: readonly Edit[], running: readonly Statement[]): Edit[] {
   const others = dropEnabling(edits, running)
   const enabling = keepEnabling(edits)
-  const [last, next] = [others.at(-1), enabling[0]]
+  const last = others.at(-1)
+  const next = enabling[0]
   if (last?.inside === undefined || next?.inside === undefined || last.line !== next.line)
     return [...others, ...enabling]
   // Avoid entering the same block twice in a row

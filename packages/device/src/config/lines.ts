@@ -19,7 +19,8 @@ export function toTemplateLines(parts: readonly (string | Placeholder)[]): Line[
     (each, index): Line => ({ number: index + 1, indent: measureIndent(each), parts: each }),
   )
   const filled = lines.filter((line) => !isEmpty(line))
-  const [first, last] = [filled[0], filled.at(-1)]
+  const first = filled[0]
+  const last = filled.at(-1)
   if (first === undefined || last === undefined) return []
   const common = filled.reduce((least, { indent }) => Math.min(least, indent), first.indent)
   return lines.slice(first.number - 1, last.number).map((line) => outdent(line, common))

@@ -28,10 +28,12 @@ export function normalize(root: readonly Statement[], grammar: Grammar): Stateme
         )
       return members
     })
+
     const unique = mergeDuplicates(
       addSequenceNumbers(all, grammar),
       (each) => isOrdered || findFirstMatch(each.line, grammar.together) !== null,
     )
+
     for (const each of unique)
       if (each.children.length > 0)
         each.children = normalizeLevel(

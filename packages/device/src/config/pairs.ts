@@ -86,7 +86,8 @@ function findResetStatements(running: Statements, wanted: Statements, { resets =
 export function moveAfterResets(statements: Statements, { resets = [] }: Grammar): Statements {
   return resets.reduce((all, { line, lost }) => {
     const end = all.findLastIndex((each) => line.test(each.line)) + 1
-    const [before, isLost] = [all.slice(0, end), (each: Statement) => lost.test(each.line)]
+    const before = all.slice(0, end)
+    const isLost = (each: Statement) => lost.test(each.line)
     return end === 0
       ? all
       : [...before.filter((each) => !isLost(each)), ...before.filter(isLost), ...all.slice(end)]

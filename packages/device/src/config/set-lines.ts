@@ -29,10 +29,14 @@ interface SharedList {
  * @throws InvalidTemplate if a line cannot be parsed
  */
 export function diffSetLines(running: string, wanted: string): string[] {
-  const [from, to] = [parseSetLines(running, 'running'), parseSetLines(wanted, 'desired')]
+  const from = parseSetLines(running, 'running')
+  const to = parseSetLines(wanted, 'desired')
   if (!to.some(({ verb }) => verb === 'set')) throw emptyConfigurationError()
-  const [before, after] = [buildTree(from), buildTree(to)]
+  const before = buildTree(from)
+  const after = buildTree(to)
   const removed = from.filter(({ verb, path }) => !after.has(verb, path))
+
+  // Find the nodes to delete: lists that must be rewritten to change their order, and removed statements
   const deleted = new Map<SetNode, readonly string[]>()
   for (const { path, from: node } of findLists(to, before, after, REWRITTEN_LIST).filter(
     (each) => findMoves(each, deleted).length > 0,
@@ -44,11 +48,13 @@ export function diffSetLines(running: string, wanted: string): string[] {
     const node = before.nodesAlong(deletion).at(-1)
     if (node !== undefined) deleted.set(node, deletion)
   }
+
   const restored = removed.filter(
     ({ verb, path }) => verb === 'protect' || (verb === 'deactivate' && !isDeleted(path)),
   )
   const added = to.filter(({ verb, path }) => !before.has(verb, path) || isDeleted(path))
   for (const { source } of added) checkText(source)
+
   const commandsOf = (wantedVerb: string) =>
     added.flatMap(({ verb, path }) => (verb === wantedVerb ? [`${verb} ${path.join(' ')}`] : []))
   const moved = findLists(to, before, after, MOVABLE_LIST).filter(({ path }) => !isDeleted(path))
@@ -127,6 +133,7 @@ function findMoves(
     ([name, node]) => node.isSet && !deleted.has(node) && to.children.get(name)?.isSet,
   )
   const now = new Set([...kept.map(([name]) => name), ...wanted])
+
   const rest = now.values()
   let next = rest.next().value
   return wanted.flatMap((name): [string, string][] => {

@@ -36,7 +36,8 @@ export function parseSetLines(text: string, side: Side): SetLine[] {
 
 /** Expands a trailing `[ a b ]` into one path per value. */
 function expandBrackets(path: readonly string[], source: SourceLine): (readonly string[])[] {
-  const [start, end] = [path.indexOf('['), path.indexOf(']')]
+  const start = path.indexOf('[')
+  const end = path.indexOf(']')
   if (start < 0 && end < 0) return [path]
   if (
     start < 1 ||

@@ -28,12 +28,14 @@ function readCommand(lines: readonly string[], index: number, { text: forms = []
     const found = (form instanceof RegExp ? form : form.start).exec(first)
     const mark = form instanceof RegExp ? found?.[1] : ''
     if (!found || mark === undefined) continue
+
     const isEnd = (line: string) =>
       form instanceof RegExp ? line.includes(mark) : form.end.test(line.trim())
     let last = index
     if (!isEnd(first.slice(found[0].length)))
       do last++
       while (last < lines.length && !isEnd(lines[last] ?? ''))
+
     const own = lines.slice(index, last + 1)
     const whole = own
       .map((line) => line.trimEnd())
@@ -46,5 +48,6 @@ function readCommand(lines: readonly string[], index: number, { text: forms = []
           whole.slice(found[0].length).split(mark)[0]
     return { index, lines: own, content, isClosed: last < lines.length }
   }
+
   return { index, lines: [lines[index] ?? ''], content: null, isClosed: true }
 }

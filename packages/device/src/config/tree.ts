@@ -25,12 +25,14 @@ export function parseStatements(
   const root: Statement[] = []
   const open: { indent: number; statement: Statement }[] = []
   const sources = splitSourceLines(configuration, side)
+
   for (const command of splitCommands(
     sources.map(({ text }) => text),
     grammar,
   )) {
     const source = sources[command.index]
     if (source === undefined || source.text.trim() === '' || source.text.trim().startsWith(comment)) continue
+
     const statement = toStatement(command, source)
     const indent = source.text.search(/\S/)
     const left = open
@@ -40,6 +42,7 @@ export function parseStatements(
       if (left && statement.line !== 'end') left.statement.isBlock = true
       continue
     }
+
     const parent = open.at(-1)?.statement
     if (open.length === 1 && HEADER_LINE.test(parent?.line ?? ''))
       throw invalidLineError(source, `is indented below line ${parent?.source.number}, which starts no block`)
@@ -49,6 +52,7 @@ export function parseStatements(
     if (!isIgnored(statement, parent, grammar)) siblings.push(statement)
     open.push({ indent, statement })
   }
+
   return normalize(root, grammar)
 }
 

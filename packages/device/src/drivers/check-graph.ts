@@ -16,8 +16,10 @@ export function* validateModes(modes: Readonly<Record<string, Mode>>, start?: st
     const unknown = Object.keys(mode).find((each) => !MODE_FIELDS.includes(each))
     if (unknown !== undefined)
       yield [`${field}.${unknown}`, `is not a field of a mode. Valid fields: ${MODE_FIELDS.join(', ')}`]
+
     yield* validatePrompt(`${field}.prompt`, mode.prompt)
     if (mode.above !== undefined) yield* validatePattern(`${field}.above`, mode.above)
+
     yield* validateRecord(`${field}.to`, mode.to)
     for (const [to, step] of Object.entries(mode.to ?? {})) {
       if (!names.includes(to))
@@ -25,6 +27,7 @@ export function* validateModes(modes: Readonly<Record<string, Mode>>, start?: st
       yield* validateStep(`${field}.to.${to}`, step)
     }
   }
+
   yield* findDuplicatePrompts(modes)
   yield* findDeadEnds(modes)
   if (start !== undefined && !names.includes(start))
@@ -89,6 +92,7 @@ export function* validateStates(
     all
       .filter((rule) => [rule.in].flat().includes(state))
       .flatMap(({ to, fail }) => [...(fail ? ['learning'] : []), ...(to ? [to] : [])])
+
   for (const [name, { in: where, when, to }] of Object.entries(rules)) {
     const lost = [where ?? []].flat().find((state) => !states.has(state))
     if (lost !== undefined) yield [`rules.${name}.in`, `names the state ${lost}, to which no rule leads`]
@@ -101,6 +105,7 @@ export function* validateStates(
         `leads to the state ${to}, which has no way out. Add a rule with in: '${to}' that leads to ${modes[0]}`,
       ]
   }
+
   yield* findShadowedRules(Object.entries(rules))
 }
 

@@ -127,7 +127,8 @@ async function readSecretFile(path: string): Promise<string> {
 function peekFile(path: string): string | undefined {
   const status = statSync(path, STAT_OPTIONS)
   if (!status.isFile() || status.size > MAX_PEEK_BYTES) return undefined
-  const [fd, bytes] = [openSync(path, 'r'), Buffer.alloc(Number(status.size))]
+  const fd = openSync(path, 'r')
+  const bytes = Buffer.alloc(Number(status.size))
   try {
     // Read at a position, because on macOS, /dev/stdin shares its offset with later readers
     return stripNewline(bytes.toString('utf8', 0, readSync(fd, bytes, { position: 0 })))

@@ -41,11 +41,13 @@ export function parseUrl(text: string): Address {
     throw new UnsupportedProtocol(
       `${protocol} is not supported. Write ssh:// or telnet:// before the host, or local:// for this machine.`,
     )
+
   if (protocol === 'replay' && rest === '')
     throw new InvalidUrl(`The file is missing in ${text}. The form is replay:///path/file`)
   if (protocol === 'replay') return { ...NO_LOGIN, protocol, host: rest, port: null, driver: null }
   if (protocol === 'local')
     return { ...NO_LOGIN, protocol, host: parseProgram(rest, text), port: null, driver: null }
+
   // Split at the last "@": a password may contain "@" or "/", but a host or driver cannot
   const at = rest.lastIndexOf('@')
   const invalid = (reason: string) =>
@@ -122,7 +124,8 @@ function parsePort(text: string, invalid: UrlErrorFactory): number {
  */
 function redactPassword(text: string): string {
   const [, scheme = '', rest = ''] = /^([^:/]*:\/\/)?(.*)$/s.exec(text) ?? []
-  const [colon, at] = [rest.indexOf(':'), rest.lastIndexOf('@')]
+  const colon = rest.indexOf(':')
+  const at = rest.lastIndexOf('@')
   const hasPassword = colon >= 0 && (at < 0 || colon < at)
   const shown = hasPassword ? `${rest.slice(0, colon)}:…${at < 0 ? '' : rest.slice(at)}` : rest
   return scheme + shown.replace(/(\S\s+)\S[^@]*$/s, '$1…')

@@ -109,7 +109,8 @@ function translateMember(source: PatternScanner, flags: CharacterFlags): string 
   source.consume('-')
   if (source.isAtEnd) throw new InvalidPattern('a [ has no ]')
   const to = readClassCharacter(source, flags)
-  const [first, last] = [from.text.codePointAt(0) ?? 0, to.text.codePointAt(0) ?? 0]
+  const first = from.text.codePointAt(0) ?? 0
+  const last = to.text.codePointAt(0) ?? 0
   if (from.isClass || to.isClass || first > last) throw new InvalidPattern('a range in [ ] is invalid')
   const others = flags.ignoreCase ? findCaseVariantsOutside(first, last) : []
   return `${escapeCharacter(from.text)}-${escapeCharacter(to.text)}${others.map(escapeCharacter).join('')}`

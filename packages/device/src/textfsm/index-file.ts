@@ -79,6 +79,7 @@ export class TemplateIndex {
       .map((line, index) => ({ line: index + 1, cells: line.split(',').map((cell) => cell.trim()) }))
       .filter((_, index) => !/^\s*(#|$)/.test(lines[index] ?? ''))
     const [header, ...entries] = rows
+
     const names = header?.cells.map((cell) => cell.toLowerCase()) ?? []
     // TextFSM's own examples name the platform column Vendor
     const columns = names.includes('platform')
@@ -87,6 +88,7 @@ export class TemplateIndex {
     const missing = ['template', 'platform', 'command'].find((name) => !columns.includes(name))
     if (missing)
       this.#fail(header?.line ?? 1, `there is no column "${missing}"; the first line must name the columns`)
+
     return entries.map(({ line, cells }) => {
       // Extra commas belong to the last column, as in \d{1,2}
       const last = cells.splice(columns.length - 1).join(',')

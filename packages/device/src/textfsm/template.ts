@@ -100,9 +100,11 @@ class TemplateReader {
       const alternative = this.#values.length > 0 ? ', or an empty line before the first state' : ''
       return this.#fail(`expected "Value [options] NAME (pattern)"${alternative}, not "${line}"`)
     }
+
     if (this.#values.some((value) => value.name === name)) this.#fail(`the value ${name} is defined twice`)
     if (!/^[a-z_]\w*$/i.test(name)) this.#fail(`${name} is not a valid value name: use letters, digits and _`)
     if (!pattern.endsWith(')')) this.#fail(`the pattern of ${name} must end with )`)
+
     const compiled = this.#compile(pattern)
     const read = this.#parseOptions(options)
     return {

@@ -102,6 +102,7 @@ export class CallQueue {
       if (connection.mode === null) hasOpened = this.#isSessionTemporary = true
       return { queue: this, caller, isTemporary: true }
     }
+
     return {
       run: (work) => runInScope(beginScope(), work),
       runImmediate: (work) => {

@@ -85,6 +85,7 @@ function checkOptions(name: string, configuration: Configuration, options: Confi
   if (confirm !== undefined) checkNumber('confirm', confirm)
   if (confirm !== undefined && !Number.isInteger(confirm))
     throw new RangeError(`confirm is ${confirm}, not a whole number of minutes`)
+
   const missing = [
     confirm !== undefined && configuration.confirm === undefined && 'confirm',
     onError === 'discard' && configuration.discard === undefined && 'discard',
@@ -96,6 +97,7 @@ function checkOptions(name: string, configuration: Configuration, options: Confi
     throw new InvalidDriver(
       `The driver of ${name} has no command to ${missing} a configuration, so no line was sent. Leave the option out`,
     )
+
   if (confirm !== undefined && options.save && configuration.save !== undefined)
     throw new TypeError(
       'A trial commit cannot be saved before it is confirmed, because a restart would restore it. Save it with confirm({ save: true })',

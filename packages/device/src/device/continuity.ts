@@ -69,7 +69,8 @@ export class SessionStateTracker {
 
   /** The current state, or null if nothing has changed since the login. */
   get state(): SessionState | null {
-    const [home, last] = [this.#loginPosition, this.lastPosition]
+    const home = this.#loginPosition
+    const last = this.lastPosition
     const state = this.#pending ?? this.#computeState()
     if (state === null) return null
     const hasShellState = state.hasVariables || state.cdCommands.length + state.unrepeatable.length > 0
@@ -133,6 +134,7 @@ export class SessionStateTracker {
     if (position === null && statements.at(-1)?.exits.some((each) => !each.isConditional))
       this.#temporaries.clear()
     if (position === null) return
+
     const { prompt, shellId = 0 } = this.lastPosition ?? {}
     // After `exit` or a change of prompt, the session may be in another shell, which has its own directory.
     // The recorded `cd` commands then no longer lead to the current directory
@@ -140,11 +142,13 @@ export class SessionStateTracker {
     if (this.#cdCommands.length > 0 && (hasLeft || position.prompt !== prompt)) this.#recordUnrepeatable('cd')
     this.lastPosition = position
     if (!position.isShell) return
+
     const kinds = new Set(isUnchanged ? [] : changes.map(({ kind }) => kind))
     const temporaries = kinds.has('setting') ? [] : changes.filter((each) => !isLasting(each))
     this.#temporaries.add(temporaries, position.shellId)
     this.#callerNeedsState ||= changes.some(isLasting)
     this.#hasVariables ||= kinds.has('setting')
+
     const { plainCd, text } = command
     if (plainCd === null || this.#cdCommands.length === MAX_CD_STEPS) {
       if (kinds.has('move')) this.#recordUnrepeatable(text)
@@ -219,6 +223,7 @@ export class SessionStateTracker {
       if (what !== null) throw this.#lossError(what)
       if (state === null) this.#pending = expected
     }
+
     if (session === 'open') return this.#pending
     const last = this.#pending ?? this.#computeState()
     const what = last && describeUnrestorable(last, next)
@@ -258,7 +263,8 @@ export class SessionStateTracker {
   }
 
   #computeState(): SessionState | null {
-    const [home, last] = [this.#loginPosition, this.lastPosition]
+    const home = this.#loginPosition
+    const last = this.lastPosition
     if (home === null || last === null) return null
     const isReachable =
       toPositionKey(home) === toPositionKey(last) ||

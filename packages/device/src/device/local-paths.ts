@@ -57,13 +57,16 @@ async function downloadIfFolder({
   const name = remote.replace(/\/+$/, '')
   const keepsName = /[/\\]$/.test(given) && !/(^|[/:])\.{0,2}$/.test(name)
   const local = keepsName ? join(given, baseNameOf(name)) : given
+
   const download = new FolderDownload(local)
   try {
     const { entries = [], failed = [], ...result } = await copy({ folderSink: download.sink }, remote)
     if (entries.length === 0) return null
+
     for (const each of failed) failures.add(each)
     const received = entries.filter(({ kind, path }) => kind === 'file' && !failures.covers(path))
     const skipped = await download.install(entries, failures)
+
     const unplaced = received.filter(({ path }) => failures.covers(path))
     const bytes = unplaced.reduce((left, { size }) => left - size, result.bytes)
     return {

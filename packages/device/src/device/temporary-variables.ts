@@ -31,7 +31,8 @@ export class TemporaryVariables {
   takeLost(command: Command): string | null {
     if (this.#lost.size === 0) return null
     const accesses = command.statements.flatMap((each) => each.accesses)
-    const [set, setAnywhere] = [new Set<string>(), new Set<string>()]
+    const set = new Set<string>()
+    const setAnywhere = new Set<string>()
     const missing: string[] = []
     for (const { kind, name, isInSubshell, isInFunction } of accesses) {
       if (kind === 'set') setAnywhere.add(name)

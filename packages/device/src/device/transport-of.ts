@@ -101,13 +101,16 @@ export function createMultiplexerOpener(route: Route, context: TransportContext)
   const { protocol, host } = target.address
   const refusal = (reason: string) =>
     new UnsupportedProtocol(`exec() needs ssh or a local shell, but ${context.device} ${reason}. Use run()`)
+
   const typedAt = hops.find((each) => !forwardsConnections(each))
   if (typedAt !== undefined) throw refusal(`is reached through the shell of ${typedAt.hop}`)
+
   if (protocol === 'local') {
     const match = PLAIN_SHELL.exec(host.trim())
     if (match === null) throw refusal('is another program, or a shell with special arguments')
     return () => createLocalMultiplexer(match[1] ?? findUserShell(), secretsOf(target))
   }
+
   if (protocol !== 'ssh')
     throw refusal(protocol === 'replay' ? 'replays a transcript' : `is reached by ${protocol}`)
   return () => {

@@ -36,6 +36,7 @@ export class RunningProgram {
   constructor(login: Multiplexer, command: string, options: ProgramOptions) {
     const { signal, receive } = options
     this.#options = options
+
     const data = (name: OutputName, bytes: Buffer) => {
       try {
         if (this.#failure === null) receive(name, bytes)
@@ -49,6 +50,7 @@ export class RunningProgram {
       this.#wake()
     }
     this.#channel = login.start({ kind: 'command', text: command }, { data, end })
+
     if (options.timeout === Number.POSITIVE_INFINITY) this.#disableTimeout()
     this.#unwatch = onAbort(signal, () => this.#fail(signal.reason))
     if (signal.aborted) this.#fail(signal.reason)
@@ -80,6 +82,7 @@ export class RunningProgram {
           this.#wake = () => {}
           resolve(!isSilent)
         }
+
         const timer = setTimeout(() => {
           isSilent = this.#pauseCount === 0
           timer.refresh()
@@ -87,6 +90,7 @@ export class RunningProgram {
           // for I/O once more before giving up
           setImmediate(() => isSilent && finish())
         }, silence)
+
         this.#wake = () => {
           isSilent = false
           if (isOver()) finish()

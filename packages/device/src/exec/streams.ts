@@ -84,6 +84,7 @@ export class CallStreams {
 
   #createSink(name: OutputName, stream: NodeJS.WritableStream): OutputSink {
     const fail = (cause: unknown) => this.#fail(name, cause || 'it is closed')
+
     // Many calls may share a stream such as process.stdout, so raise its listener limit to avoid a warning
     const allowListeners = (count: number) =>
       stream.getMaxListeners() > 0 && stream.setMaxListeners(stream.getMaxListeners() + count)
@@ -96,6 +97,7 @@ export class CallStreams {
       stream.off('error', fail).off('close', fail)
       allowListeners(-1)
     })
+
     return (bytes) => {
       let hasRoom = false
       this.#stallTimer.beginWait()

@@ -26,6 +26,7 @@ export function readCsv(source: Source): Row[] {
   const names = columns.filter((name) => name !== '')
   const twice = names.find((name, index) => names.indexOf(name) !== index)
   if (twice !== undefined) throw inventoryError(source, header.line, `there are two columns "${twice}"`)
+
   const isComment = ([first = '']: readonly string[]) =>
     first.startsWith('#') && !isSecretName(columns[0] ?? '')
   const keyLines = findKeyLines(source.text)
@@ -55,6 +56,8 @@ function parseTable(source: Source): { lines: Line[]; header: Line } {
   const [declaration = '', named] = /^"?sep=(.)"?[^\S\t]*\n/i.exec(source.text) ?? []
   const text = source.text.slice(declaration.length)
   const first = declaration === '' ? 1 : 2
+
+  // Choose the separator that gives the header the most columns
   const tops = (named === undefined ? SEPARATORS : [named]).flatMap((separator) => {
     const top = [...take(parseCsvLines(text, separator, first), MAX_HEADER_LINE)]
     const header = top.find(({ cells }) => cells.some((cell) => isIdentityColumn(cell)))
@@ -67,6 +70,7 @@ function parseTable(source: Source): { lines: Line[]; header: Line } {
       first,
       'no header line was found. One of its columns must be name, host or url',
     )
+
   const lines: Line[] = []
   for (const each of parseCsvLines(text, best.separator, first)) {
     if (each.open !== undefined) throw inventoryError(source, each.line, each.open)
@@ -78,6 +82,7 @@ function parseTable(source: Source): { lines: Line[]; header: Line } {
         `there are too many rows. At most ${MAX_DEVICES} devices are allowed`,
       )
   }
+
   const header = lines.find(({ line }) => line === best.header.line)
   return { lines, header: header ?? best.header }
 }
@@ -112,7 +117,9 @@ export function* parseCsvLines(
     `${between}(?:"([^"]*(?:""[^"]*)*)"${between}(?=[${stop}]|$)|([^${stop}]*))(\\${separator}|\\n|$)`,
     'y',
   )
-  let [line, start] = [first, first]
+
+  let line = first
+  let start = first
   let cells: string[] = []
   while (cell.lastIndex < text.length || cells.length > 0) {
     const [all = '', quoted, plain = '', end = ''] = cell.exec(text) ?? []
@@ -124,6 +131,7 @@ export function* parseCsvLines(
       }
       return
     }
+
     cells.push(quoted?.replaceAll('""', '"') ?? plain.trim())
     line += all.split('\n').length - 1
     if (end === separator) continue

@@ -31,6 +31,7 @@ export function readDeviceList(yaml: Yaml, content: unknown, warn: Warn): Row[] 
         at.line,
         `${JSON.stringify(name)} is not an object with the fields of a device`,
       )
+
     const listed = groups.get(name)
     return [
       {

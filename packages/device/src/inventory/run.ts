@@ -72,6 +72,7 @@ export async function* runOnDevices<T>({
   const running = new Set<Promise<void>>()
   const finished: Outcome<T>[] = []
   let wake = () => {}
+
   const start = (entry: Entry) => {
     const done = runOnDevice(entry, deviceOf, work, combined).then((outcome) => {
       running.delete(done)
@@ -80,6 +81,7 @@ export async function* runOnDevices<T>({
     })
     running.add(done)
   }
+
   const waiting = entries[Symbol.iterator]()
   // Keep jump hosts connected, so that consecutive devices also share one login
   const release = holdJumpHosts()
@@ -91,6 +93,7 @@ export async function* runOnDevices<T>({
         if (entry.done) break
         start(entry.value)
       }
+
       if (finished.length === 0) {
         if (running.size === 0) return
         await new Promise<void>((resolve) => {
@@ -126,6 +129,7 @@ async function runOnDevice<T>(
   try {
     if (signal.aborted)
       throw new Cancelled('The signal was aborted before work on the device started', { device: name })
+
     const device = deviceOf(entry)
     use = queueOf(device).beginUse()
     try {

@@ -53,6 +53,7 @@ type Lines = WeakMap<object, ReadonlyMap<string | number, number>>
  */
 export async function parseYaml(source: Source): Promise<Yaml> {
   checkSize(source)
+
   // Loaded on demand, so that programs without YAML files do not pay for it
   const library = await import('yaml')
   const lineCounter = new library.LineCounter()
@@ -60,6 +61,7 @@ export async function parseYaml(source: Source): Promise<Yaml> {
   // instead
   const document = library.parseDocument(source.text, { lineCounter, prettyErrors: false, uniqueKeys: false })
   const lineAt = (offset = 0) => lineCounter.linePos(offset).line
+
   const tagged = document.warnings.filter(
     ({ pos }) => !ANSIBLE_TAGS.test(source.text.slice(pos[0], pos[0] + 8)),
   )
@@ -72,6 +74,7 @@ export async function parseYaml(source: Source): Promise<Yaml> {
       describeParseError(error.code, source.text.split('\n')[line - 1] ?? ''),
     )
   }
+
   const lines: Lines = new WeakMap()
   const onDuplicateKey = (key: string, line: number) => {
     throw inventoryError(source, line, `${JSON.stringify(key)} appears twice`)
@@ -129,7 +132,8 @@ class Converter {
     const { isAlias, isNode } = this.#context.library
     if (isAlias(node)) return this.#resolveAlias(node, key)
     if (!isNode(node)) return null
-    const [before, wasUnsafe] = [this.#size++, this.#isUnsafe]
+    const before = this.#size++
+    const wasUnsafe = this.#isUnsafe
     this.#isUnsafe ||= node.tag === '!unsafe'
     if (++this.#depth > MAX_DEPTH) throw this.#errorAt(node, `values are nested more than ${MAX_DEPTH} deep`)
     const value = this.#convertNode(node, key)
@@ -180,7 +184,8 @@ class Converter {
 
   #convertMap(map: YAMLMap, parent: string): unknown {
     const { isAlias, isScalar } = this.#context.library
-    const [values, lines] = [new Map<string, unknown>(), new Map<string, number>()]
+    const values = new Map<string, unknown>()
+    const lines = new Map<string, number>()
     for (const { key: written, value: node } of map.items) {
       const key = isAlias(written) ? this.#anchors.get(written.source)?.node : written
       if (!isScalar(key)) throw this.#errorAt(map, 'a value that begins with { must be in quotes')
@@ -193,6 +198,7 @@ class Converter {
         lines.set(name, this.#lineOf(key))
       }
     }
+
     const object = Object.fromEntries(values)
     this.#context.lines.set(object, lines)
     return object

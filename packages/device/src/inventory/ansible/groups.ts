@@ -77,7 +77,8 @@ export class Groups {
    */
   createGroupLister(): (host: Host) => Group[] {
     const nowhere = { file: '', line: 1 }
-    const [all, ungrouped] = [this.group('all', nowhere), this.group('ungrouped', nowhere)]
+    const all = this.group('all', nowhere)
+    const ungrouped = this.group('ungrouped', nowhere)
     const depths = new Map<Group, number | null>([[all, 0]])
     const priorityOf = ({ vars }: Group) => Number(vars.get('ansible_group_priority') ?? 1)
     const sorted = [...this.groups.values()]

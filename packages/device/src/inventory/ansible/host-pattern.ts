@@ -26,9 +26,11 @@ function expand(pattern: string): string[] {
   const [range, from = '', to = '', step = '1'] = found
   const isNumber = /^\d+$/.test(to)
   const indexOf = (text: string) => (isNumber ? Number(text) : LETTERS.indexOf(text || '0'))
-  const [first, by] = [indexOf(from), Math.max(Number(step), 1)]
+  const first = indexOf(from)
+  const by = Math.max(Number(step), 1)
   const count = Math.floor((indexOf(to) - first) / by) + 1
-  const [before, ends] = [pattern.slice(0, found.index), expand(pattern.slice(found.index + range.length))]
+  const before = pattern.slice(0, found.index)
+  const ends = expand(pattern.slice(found.index + range.length))
   if (!(first >= 0 && count >= 1 && count * ends.length <= MAX_DEVICES))
     throw new RangeError('a range in a name is empty or too large')
   return Array.from({ length: count }, (_, index) => first + index * by).flatMap((each) => {

@@ -23,10 +23,12 @@ const ESCAPES: Readonly<Record<string, string>> = {
  * `[group:children]`.
  */
 export function readIni({ file, text }: Source, groups: Groups, warn: Warn): void {
-  let [group, kind] = [groups.group('ungrouped', { file, line: 1 }), 'hosts']
+  let group = groups.group('ungrouped', { file, line: 1 })
+  let kind = 'hosts'
   const keyLines = findKeyLines(text)
   for (const [index, line] of text.split('\n').entries()) {
-    const [content, at] = [line.trim(), { file, line: index + 1 }]
+    const content = line.trim()
+    const at = { file, line: index + 1 }
     if (/^([#;]|$)/.test(content)) continue
     const [, name, type = 'hosts'] = /^\[([^\]:]+)(?::(\w+))?\]\s*([#;].*)?$/.exec(content) ?? []
     if (name !== undefined) [group, kind] = [groups.group(name, at), type]

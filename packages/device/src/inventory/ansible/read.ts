@@ -67,11 +67,13 @@ export async function readAnsibleRows(
     const written = mergeLayers(layers)
     const variables = new Variables(name, written, reader.vault)
     const row = toRow(name, Object.fromEntries([...written.keys()].map((key) => [key, variables.get(key)])))
+
     work += variables.visitedCount + all.length
     if (work > MAX_VARIABLES)
       throw new InvalidInventory(
         `${path} is too large: its hosts may have at most ${MAX_VARIABLES} variables in total`,
       )
+
     const unread = layers.find((each) => each instanceof InvalidInventory)
     const shown = all.map((each) => each.name).filter((each) => each !== 'all' && each !== 'ungrouped')
     const connection = written.get('ansible_connection')
@@ -80,7 +82,6 @@ export async function readAnsibleRows(
       ...row,
       fields: { ...row.fields, name, groups: shown },
       inheritsProtocol: groups.isFlattened || vars.get('ansible_connection') !== connection,
-
       ...(unread && { failure: unread.message }),
     }
   })

@@ -43,13 +43,17 @@ function extractSshFields(own: Values): Pick<Row, 'fields' | 'jump'> {
     ...words('ansible_ssh_common_args', 'ansible_ssh_extra_args'),
   ]
   if (all.length === 0) return { fields: {} }
-  const [early, options, given] = [parseSshArguments(first), parseSshArguments(all), new Fields(own)]
+
+  const early = parseSshArguments(first)
+  const options = parseSshArguments(all)
+  const given = new Fields(own)
   const fields = Object.fromEntries(
     Object.entries(FIELD_BY_SSH_OPTION).map(([key, field]) => [
       field,
       early.get(key) ?? (given.get(field) === undefined ? options.get(key) : undefined),
     ]),
   )
+
   const user = fields.username ?? given.get('username')
   const { jump, port = fields.port } = findJumpHosts(options, typeof user === 'string' ? user : undefined)
   return {

@@ -36,6 +36,7 @@ export function parseSshArguments(words: readonly string[]): SshOptions {
     const isProxy = key.startsWith('proxy') && (options.has('proxyjump') || options.has('proxycommand'))
     if (value !== undefined && !isProxy && (key === 'config' || !options.has(key))) options.set(key, value)
   }
+
   for (let index = 0; index < words.length && !options.has('command'); index++) {
     const word = words[index] ?? ''
     if (!word.startsWith('-')) {
@@ -43,9 +44,11 @@ export function parseSshArguments(words: readonly string[]): SshOptions {
         set(key ?? '', value)
       continue
     }
+
     const at = [...word].findIndex((letter) => OPTIONS_WITH_VALUE.includes(letter))
     if (at < 0) continue
-    const [letter, value] = [word.charAt(at), word.slice(at + 1) || (words[++index] ?? '')]
+    const letter = word.charAt(at)
+    const value = word.slice(at + 1) || (words[++index] ?? '')
     const [, key = '', setting = ''] = /^\s*(\w+)(?:\s*=\s*|\s+)(.*)$/s.exec(value) ?? []
     if (letter !== 'o') set(KEYWORD_BY_LETTER[letter] ?? letter, value)
     else set(key.toLowerCase(), /^proxycommand$/i.test(key) ? setting : splitSshArguments(setting)[0])
@@ -80,6 +83,7 @@ export function findJumpHosts(
   if (hosts.toLowerCase() !== 'none')
     return { jump: hosts.split(',').map((url) => ({ url, ...pickSshConfig(options) })) }
   if (command.toLowerCase() === 'none') return { jump: [] }
+
   const [program = '', ...args] = splitSshArguments(command).filter(
     (word, index) => index > 0 || word !== 'exec',
   )
@@ -89,14 +93,17 @@ export function findJumpHosts(
   const [isForward, port] = /^\[?%h\]?:(?:%p|(\d+))$/.exec(own.get('forward') ?? '') ?? []
   if (!/(^|\/)ssh$/.test(program) || !isForward || !own.has('destination') || own.has('command'))
     throw new InvalidInventory(`the ProxyCommand is not "ssh -W %h:%p user@host". ${JUMP_HOST_ADVICE}`)
+
   const before = findJumpHosts(own, own.get('user'))
   return { jump: [...before.jump, toJumpPlace(own, before.port)], ...(port !== undefined && { port }) }
 }
 
 function toJumpPlace(options: SshOptions, fixedPort: string | undefined): Place {
   const host = options.get('hostname') ?? options.get('destination') ?? ''
-  const [user, port] = [options.get('user'), fixedPort ?? options.get('port')]
-  const [identity, knownHosts] = [options.get('identityfile'), options.get('userknownhostsfile')]
+  const user = options.get('user')
+  const port = fixedPort ?? options.get('port')
+  const identity = options.get('identityfile')
+  const knownHosts = options.get('userknownhostsfile')
   if (`${user}${host}`.includes('%'))
     throw new InvalidInventory(`the jump host in the ProxyCommand has a % token. ${JUMP_HOST_ADVICE}`)
   const login = user === undefined ? '' : `${encodeURIComponent(user)}@`

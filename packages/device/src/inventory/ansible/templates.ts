@@ -10,7 +10,8 @@ const TEMPLATE_START = /\{[{%#]/
  * that looks like a template may be a password.
  */
 const UNSET_VARIABLE = new Unevaluated('is a template with a variable that is not set')
-const [MAX_VALUE_LENGTH, MAX_REFERENCE_DEPTH] = [65_536, 50]
+const MAX_VALUE_LENGTH = 65_536
+const MAX_REFERENCE_DEPTH = 50
 
 /** Objects that contain no templates, so hosts can share them. */
 const templateFreeObjects = new WeakSet<object>()
@@ -108,7 +109,8 @@ function markSecret(value: unknown): unknown {
 }
 
 function concatenate(values: readonly unknown[]): Literal | Unevaluated {
-  let [text, isSecret] = ['', false]
+  let text = ''
+  let isSecret = false
   for (const value of values) {
     if (value instanceof Unevaluated) return value
     // Only strings and integers are joined, because Ansible formats lists, booleans and floats differently

@@ -49,9 +49,11 @@ export function readYaml(yaml: Yaml, groups: Groups, warn: Warn): void {
   const content = readAnsibleContent(yaml, warn)
   if (typeof content.plugin === 'string')
     throw inventoryError(yaml, yaml.lineOf(content, 'plugin'), DYNAMIC_INVENTORY_MESSAGE)
+
   const known = asRecord(asRecord(content._meta).hostvars)
   groups.isFlattened ||= '_meta' in content
   const at = (parent: unknown, key: string | number) => ({ file: yaml.file, line: yaml.lineOf(parent, key) })
+
   const addHosts = (group: Group, hosts: unknown) => {
     for (const { name, value, key } of toEntries(hosts)) {
       if (value !== null && !isRecord(value))
@@ -63,6 +65,7 @@ export function readYaml(yaml: Yaml, groups: Groups, warn: Warn): void {
       groups.add(group, name, { values: { ...asRecord(known[name]), ...value }, at: at(hosts, key) })
     }
   }
+
   const read = (all: unknown, parent: Group | null) => {
     for (const { name, value, key } of toEntries(all)) {
       if (name === '_meta') continue
@@ -72,6 +75,7 @@ export function readYaml(yaml: Yaml, groups: Groups, warn: Warn): void {
       if (Array.isArray(value)) addHosts(group, value)
       else if (value !== null && !isRecord(value))
         warn(at(all, key), `${JSON.stringify(name)} is not a group, and is left out`)
+
       for (const [part, inner] of Object.entries(asRecord(value)))
         if (part === 'hosts') addHosts(group, inner)
         else if (part === 'children') read(inner, group)
@@ -84,6 +88,7 @@ export function readYaml(yaml: Yaml, groups: Groups, warn: Warn): void {
           )
     }
   }
+
   read(content, null)
 }
 

@@ -44,18 +44,21 @@ export class Conversation {
     const isNew =
       limits.newPrompt || changesPrompt || dialogue.behaviour.relearn.some((each) => line.search(each) >= 0)
     const exchange = this.#createExchange(input, isNew ? 'soon' : null)
+
     try {
       const end = await this.#run(exchange, limits)
       const state = shellStateOf(end)
       let text = this.#extractOutput(line, exchange, end)
       const outcome = { ...dialogue.outcome }
       outcome.hasFailed ||= end === 'retyped'
+
       const { hasLatePrompt } = exchange
       if (hasLatePrompt) await this.#detectLatePrompt(limits)
       else if (end === 'new') await this.detectPrompt(limits, this.prompts.isShell ? 'shell' : 'other')
       else if (state?.prompt === 'changed') text = await this.#repairPrompt(text, limits)
       // A rule may have changed the dialogue's state. Reset that state to the mode that the prompt shows
       dialogue.enter(this.prompts.mode)
+
       const { lacksCharacters } = exchange.echo
       // Output is discarded while the prompt is being set, so some output of a background job may be lost
       const hasSetPrompt = end === 'new' || state?.prompt === 'changed'

@@ -109,15 +109,18 @@ export class Echo {
     const before = line.endsWith(letters) ? line.slice(0, line.length - letters.length) : null
     if (before === '' || (before !== null && PROMPT_END.test(before))) return true
     if (letters === '' || line === '') return false
+
     // A log message without a trailing newline may precede the echo
     if (textBeforeLog(shown, this.#logs) !== null)
       return line.endsWith(rest) && (this.#matchedLength > 0 || rest.length > 3)
+
     const common = commonPrefixLength(line, rest)
     // Recognise a long echo by its start, because a terminal that cannot keep up drops parts of the echo
     const isWrapped = common === line.length && common <= MAX_ROW_WIDTH
     if (this.#isLong && common >= IDENTIFYING_LENGTH && !isWrapped) return true
     const isInterrupted = common > 0 && isLog(textAfter(shown, common), this.#logs)
     if (common === line.length || isInterrupted) return this.#advance(common, letters)
+
     if (written !== null)
       return (
         isScrolled(line, letters) ||

@@ -84,6 +84,7 @@ export class Exchange {
       canSearchForPrompt ? this.jobOutput?.findPrompt : null,
     )
     terminal.type(`${wrapped ?? this.#parts.line}\r`, limits, { isLong, internal: this.#describeInternal() })
+
     const condition = {
       line: () => this.#lastLine(),
       find: (line: string) => this.#findEnd(line),

@@ -10,11 +10,10 @@ const JOB_END = /\[\d+\] {0,2}[+-]? {1,4}(?:\d+ )?[A-Za-z][\w() ]{2,40}? {2,}(\S
  * each command of a pipeline on its own line.
  */
 const FURTHER_LINE = /^\(wd now: .*\)$|^ {7}(?:\d+ )?[a-z][\w() ]{2,40}? {2,}(\S.*)/
-/**
- * `MAX_NOTICE_LINES` limits the lines of one notice. `MAX_WORDS` limits how many words of the jobs' commands
- * are stored in order to recognise their notices.
- */
-const [MAX_NOTICE_LINES, MAX_WORDS] = [50, 10_000]
+/** The maximum number of lines in one notice. */
+const MAX_NOTICE_LINES = 50
+/** The maximum number of words of the jobs' commands that are stored in order to recognise their notices. */
+const MAX_WORDS = 10_000
 
 /**
  * Removes a shell's notices about background jobs from the output. No shell option turns the notices off

@@ -20,6 +20,7 @@ export function observeTransport(
   let isClosedLocally = false
   let hasEnded = false
   let isOutputExpected = true
+
   const end = (failure: DeviceError | null, status?: number): DeviceError | null => {
     if (hasEnded) return failure
     hasEnded = true
@@ -27,6 +28,7 @@ export function observeTransport(
     observer.state('closed')
     return failure ?? problem
   }
+
   const spy = (listener: Listener): Listener => ({
     data(bytes) {
       if (hasEnded) return
@@ -39,6 +41,7 @@ export function observeTransport(
       if (!hasEnded) listener.end(end(failure, status), isClosedLocally ? undefined : status)
     },
   })
+
   return {
     async open(listener, signal) {
       guard()

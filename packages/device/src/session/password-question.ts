@@ -1,10 +1,9 @@
 import type { Rule } from './machine.ts'
 
-/**
- * Patterns for the start and end of a word. Unlike `\b`, they do not match inside a name such as `policy-gw`
- * or `will@fw1`.
- */
-const [WORD_START, WORD_END] = [String.raw`(?<![\w@.-])`, String.raw`(?![\w@-]|\.\w)`]
+/** Matches the start of a word. Unlike `\b`, it does not match inside a name such as `policy-gw`. */
+const WORD_START = String.raw`(?<![\w@.-])`
+/** Matches the end of a word. Unlike `\b`, it does not match inside a name such as `will@fw1`. */
+const WORD_END = String.raw`(?![\w@-]|\.\w)`
 /**
  * Matches lines that mention a password but must not be answered with it, such as "New password:",
  * "Change password?" or "Password will expire:". "Password for will:" does not match, because "will"

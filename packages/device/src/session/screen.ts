@@ -98,6 +98,7 @@ export class Screen {
       this.#write(text.slice(end))
       return
     }
+
     if (this.#row !== this.#rowOfLine && this.#rowOfLine !== null && !this.#line.isEmpty) {
       const row = this.#row
       this.#endLine()

@@ -110,6 +110,7 @@ export class Script {
     if (!isContinued) this.#su = statement?.commands.filter((each) => findSu(each, { isRoot })) ?? []
     const su = this.#su.filter((each) => findSu(each, { isRoot }) === 'direct')
     const wrapped = isContinued || statement === undefined ? undefined : shell?.wrap(statement, su)
+
     const assignment = statement?.commands[0]?.words.find((word) => word !== 'export')
     this.#mayEnd ||= shell !== null && statement?.mayEnd === true
     return {

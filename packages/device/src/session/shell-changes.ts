@@ -35,6 +35,7 @@ export function findChanges(program: Program, expanded?: ReadonlySet<string>): C
   if (program.isInSubshell) return []
   const needsProbe = isConditional && PROBED_BUILTIN.test(name)
   const kindOf = (variable: string) => (expanded?.has(variable) ? 'temporary' : 'setting')
+
   if (DIRECTORY_BUILTIN.test(name) || changesUser(program)) return [{ kind: 'move', needsProbe }]
   const assigned = name === 'set' ? listSetVariables(args) : []
   if (assigned.length > 0)
@@ -44,6 +45,7 @@ export function findChanges(program: Program, expanded?: ReadonlySet<string>): C
     return args
       .filter((word) => /^[A-Za-z_]\w*$/.test(word))
       .map((variable) => ({ kind: kindOf(variable), variable, needsProbe }))
+
   if (launchers.length > 0 || (name !== '' && !ASSIGNMENT.test(name))) return []
   // A variable that the script reads is normally a `temporary`. But a simple assignment followed by `;`,
   // as in `X=1; echo $X`, always counts as a `setting`

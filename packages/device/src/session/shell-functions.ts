@@ -52,7 +52,8 @@ export class ShellFunctions {
    * indirectly. A command with a variable name, such as `$action`, is assumed to call all functions.
    */
   #addCalled(commands: readonly AnalysedProgram[]): AnalysedProgram[] {
-    const [all, uncalled] = [[...commands], new Map(this.#bodies)]
+    const all = [...commands]
+    const uncalled = new Map(this.#bodies)
     // The loop also visits the commands that it appends to `all`, and so finds indirect calls
     for (const { name, words } of all)
       for (const each of /[$`]/.test(name) ? uncalled.keys() : words.join(' ').split(/[\s;&|]/)) {

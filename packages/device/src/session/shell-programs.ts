@@ -51,6 +51,7 @@ export function findProgram(command: SimpleCommand): Program {
   const { words } = command
   const start = words.findIndex((word) => !FISH_PREFIX.test(word))
   if (start > 0) return findProgram({ ...command, words: words.slice(start), isConditional: true })
+
   const launchers: string[] = []
   let withValue: RegExp | undefined
   for (let at = 0; at < words.length; at++) {
@@ -161,6 +162,7 @@ export function findSudo(program: Program, depth = 0): 'terminal' | 'input' | nu
     (word) => /\bsudo\b|\$\{?SUDO\b/.test(word) && (!isPlain(program) || word.includes('`')),
   )
   if (at < 0 || depth > 2) return null
+
   const word = words[at] ?? ''
   if (/^(\S*\/|\$\{?)?sudo\}?$/i.test(word)) {
     const { launchers } = findProgram({ ...program, words: ['sudo', ...words.slice(at + 1)] })
@@ -168,6 +170,7 @@ export function findSudo(program: Program, depth = 0): 'terminal' | 'input' | nu
       ? 'input'
       : 'terminal'
   }
+
   // The word is a script, as in `sh -c`
   const inner = readPrograms(word.replaceAll('`', ';')).map((each) => ({
     ...each,

@@ -23,7 +23,8 @@ export class ShellStack {
   #dialect: Dialect = 'posix'
 
   constructor(parts: SessionParts, send: SharedParts['send']) {
-    const [ourPrompt, jobNotices] = [new ShellPrompt(), new JobNotices()]
+    const ourPrompt = new ShellPrompt()
+    const jobNotices = new JobNotices()
     this.shared = { ...parts, send, ourPrompt, jobNotices, hasEcho: false, lastJobTime: null }
   }
 

@@ -105,11 +105,13 @@ class Reader {
     const isFunction = operator === '(' && command.words.length > 0 && this.#take(/ *\)/y) !== null
     const functionName = command.words.at(-1)
     const isArray = functionName?.endsWith('=')
+
     command.isRedirected ||= isPipe
     if (isPattern || isFunction) command.words = []
     this.#endCommand(list, operator)
     list.command.isRedirected = isPipe
     this.hasJob ||= operator === '&'
+
     if (isPipe) this.#continueWith(list, { ...this.#context, hasInput: true })
     else if (isFunction && !isArray) this.#continueWith(list, { ...FUNCTION_BODY, functionName })
     else if (operator === '&&' || operator === '||') this.#continueWith(list, { isConditional: true })
@@ -152,6 +154,7 @@ class Reader {
     const word = this.#readWord(depth)
     const keyword = this.#text.slice(start, this.at)
     list.isContinued = false
+
     if (command.words[0] === 'function')
       this.#context = {
         ...this.#context,
@@ -160,11 +163,13 @@ class Reader {
       }
     if (keyword === '{' && ['function', 'time', 'coproc'].includes(command.words[0] ?? ''))
       Object.assign(command, emptyCommand())
+
     if (command.words.length === 0) {
       if (BLOCK_STARTS.has(keyword)) this.#openBlock(list, keyword, BLOCK_STARTS.get(keyword))
       if (BLOCK_ENDS.has(keyword)) this.#closeBlock(list)
       if (PREFIXES.has(keyword) || BLOCK_ENDS.has(keyword)) return
     }
+
     if (command.start < 0 && !BEFORE_NAME.test(keyword)) command.start = start - this.#start
     command.words.push(word)
     command.ends.push(this.at - this.#start)

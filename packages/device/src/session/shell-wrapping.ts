@@ -186,7 +186,8 @@ export function wrapStatement(text: string, traits: Traits, insertions: readonly
 }
 
 function quoteLine(line: string, traits: Traits): string {
-  let [quoted, bytes] = ['', 0]
+  let quoted = ''
+  let bytes = 0
   for (const letter of line) {
     const part = quoteLetter(letter, traits)
     bytes += Buffer.byteLength(part)

@@ -145,15 +145,18 @@ export class Terminal implements Listener {
         finish()
         resolve(value)
       }
+
       const giveUp = () => fail(new Cancelled('The signal was aborted'))
       const cancel = () => {
         const ms = limits.isCleanup ? CLEANUP_GRACE_MS : limits.cancelGrace
         if (ms === undefined) return giveUp()
         grace = setInterval(() => this.#runIfStillQuiet(waiter, giveUp), ms)
       }
+
       const timeOut = () =>
         limits.signal?.aborted ? giveUp() : fail(new Timeout(`Nothing was received for ${limits.timeout} ms`))
       const silence = setTimeout(() => this.#runIfStillQuiet(waiter, timeOut), limits.timeout)
+
       const look = () => {
         clearTimeout(quiet)
         silence.refresh()
@@ -164,10 +167,12 @@ export class Terminal implements Listener {
         if (found.quiet === 0) return succeed(found.value)
         quiet = setTimeout(() => this.#runIfStillQuiet(waiter, () => succeed(found.value)), found.quiet)
       }
+
       const waiter: Waiter = { look, fail }
       this.#waiter = waiter
       this.keepOutput()
       this.#transport.keepProcessAlive(true)
+
       if (this.#ended !== null) return fail(new SessionEnded(this.#ended.failure))
       if (limits.signal?.aborted) cancel()
       else limits.signal?.addEventListener('abort', cancel)

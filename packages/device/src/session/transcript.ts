@@ -110,6 +110,7 @@ export class TranscriptWriter {
 export function parseTranscript(text: string): Step[][] {
   const sessions: Draft[][] = []
   const current = () => sessions.at(-1) ?? beginSession(sessions)
+
   for (const [index, line] of text.split(/\r?\n/).entries()) {
     if (line.trim() === '' || line.startsWith('#')) continue
     const [, mark, content = ''] = /^(?:[\d:.]+ )?([<>*])(?: (.*))?$/s.exec(line) ?? []
@@ -126,6 +127,7 @@ export function parseTranscript(text: string): Step[][] {
       last?.[isLater ? 'later' : 'lines'].push(unescapeText(content, index + 1))
     }
   }
+
   return sessions
     .map((steps) => steps.map(finishStep))
     .filter((steps) => steps.some(({ received }) => received))

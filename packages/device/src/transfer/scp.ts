@@ -10,13 +10,17 @@ import type { CopyResult, ProgressCallback, Sink, Upload } from './types.ts'
 import { type BufferedChannel, quoteDeviceText } from './wire.ts'
 
 const ACK = Buffer.of(0)
-const [BLOCK_BYTES, CHUNK_BYTES] = [1 << 20, 1 << 16]
-const [MAX_LINE_BYTES, MAX_REPORT_BYTES] = [8192, 1 << 20]
+const BLOCK_BYTES = 1 << 20
+const CHUNK_BYTES = 1 << 16
+const MAX_LINE_BYTES = 8192
+const MAX_REPORT_BYTES = 1 << 20
+/** The amount of data that ssh may still buffer after the last write. */
+const MAX_BUFFERED_BYTES = 4 << 20
 /**
- * The amount of data that ssh may still buffer after the last write, and the slowest link speed to allow for.
- * Together they give the extra time to wait for the final acknowledgement.
+ * The slowest link speed to allow for. With `MAX_BUFFERED_BYTES`, it gives the extra time to wait for the
+ * final acknowledgement.
  */
-const [MAX_BUFFERED_BYTES, MIN_BYTES_PER_MS] = [4 << 20, 8]
+const MIN_BYTES_PER_MS = 8
 
 /**
  * Returns the request that starts `scp` on the device.
@@ -36,10 +40,12 @@ export async function scpUpload(
 ): Promise<CopyResult> {
   const what = `${JSON.stringify(name)} cannot be written`
   const { size, mode } = source
+
   await readAck(wire, what)
   onOpen?.()
   wire.write(Buffer.from(`C${mode.toString(8).padStart(4, '0')} ${size} ${source.name}\n`))
   await readAck(wire, what)
+
   report(0, size)
   for (let start = 0; start < size; start += BLOCK_BYTES) {
     const block = await source.read(start, Math.min(BLOCK_BYTES, size - start))
@@ -51,8 +57,10 @@ export async function scpUpload(
       report(start + at, size)
     }
   }
+
   wire.write(ACK)
   await readFinalAck(wire, what, Math.min(size, MAX_BUFFERED_BYTES) / MIN_BYTES_PER_MS)
+
   // SCP does not report whether the name is a folder, so return both possibilities
   return {
     bytes: size,

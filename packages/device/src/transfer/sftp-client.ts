@@ -22,7 +22,13 @@ export const SFTP_REQUEST: Request = {
 export const SAFE_REQUEST_BYTES = 32_768
 /** The largest data size per request that is ever used. */
 const MAX_REQUEST_BYTES = 261_120
-const [STATUS_OK, STATUS_EOF, STATUS_NO_FILE, STATUS_DENIED, STATUS_UNSUPPORTED] = [0, 1, 2, 3, 8]
+
+const STATUS_OK = 0
+const STATUS_EOF = 1
+const STATUS_NO_FILE = 2
+const STATUS_DENIED = 3
+const STATUS_UNSUPPORTED = 8
+
 /** The end of the message for a write that has failed without a reason. SFTP 3 has no code for a full disk. */
 export const FULL_STORAGE_HINT = '. Its storage may be full'
 const STATUS_MESSAGES = ['', 'End of file', 'No such file', 'Permission denied']
@@ -100,7 +106,9 @@ export class SftpClient {
 
   async #readPacket(): Promise<Packet & { id: number }> {
     const head = await this.#wire.read(9)
-    const [length, type, id] = [head.readUInt32BE(0) - 5, head.readUInt8(4), head.readUInt32BE(5)]
+    const length = head.readUInt32BE(0) - 5
+    const type = head.readUInt8(4)
+    const id = head.readUInt32BE(5)
     if (length < 0 || length > MAX_REQUEST_BYTES + 1024) throw malformedReplyError()
     if (type !== PACKET_TYPE.data) return { type, id, body: await this.#wire.readChunks(length) }
     if (length < 4 || (await this.#wire.read(4)).readUInt32BE() !== length - 4) throw malformedReplyError()
@@ -180,6 +188,7 @@ export class SftpClient {
     const handle = (
       await this.#awaitRequired(this.send(PACKET_TYPE.opendir, folder), PACKET_TYPE.handle, what)
     ).bytes()
+
     for (let dotCount = 0; ; ) {
       const reply = await this.#awaitReply(this.send(PACKET_TYPE.readdir, handle))
       if (reply.type !== PACKET_TYPE.name && readStatusCode(reply) !== STATUS_EOF)
@@ -192,6 +201,7 @@ export class SftpClient {
         if (!/^\.\.?$/.test(name) || ++dotCount > 2) yield { name, ...status }
       }
     }
+
     await this.awaitSuccess(this.send(PACKET_TYPE.close, handle), what)
   }
 

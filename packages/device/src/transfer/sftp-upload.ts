@@ -41,7 +41,9 @@ export async function mayBeSource(
   if (!size || modified === undefined || old?.kind !== 'file') return false
   // SFTP has 32 bits for a time
   if (old.size !== size || old.modified !== modified >>> 0) return false
-  let [position, isEqual] = [0, true]
+
+  let position = 0
+  let isEqual = true
   const sourceErrors: unknown[] = []
   const compare: Sink = async (pieces) => {
     const bytes = Buffer.concat(pieces)
@@ -55,6 +57,7 @@ export async function mayBeSource(
     }
     position += bytes.length
   }
+
   // A file that cannot be read to its end is written as usual
   const allowFailure = (error: unknown) => (isEntryError(error) ? null : Promise.reject(error))
   const start = await readStart(client, name).catch(allowFailure)
@@ -65,6 +68,7 @@ export async function mayBeSource(
     position = 0
     await readRemoteFile(client, { name, size }, compare, () => report(0, size)).catch(allowFailure)
   }
+
   if (sourceErrors.length > 0) throw sourceErrors[0]
   return isEqual && position === size
 }

@@ -1,8 +1,10 @@
 import { onAbort } from '../common/waiting.ts'
 import { cancelledError } from './wire.ts'
 
-/** How long a cancelled upload may take to remove its temporary files, and how often that is checked. */
-const [CLEANUP_MS, CHECK_INTERVAL_MS] = [5000, 100]
+/** How long a cancelled upload may take to remove its temporary files. */
+const CLEANUP_MS = 5000
+/** How often a cancelled upload is checked for the end of its cleanup. */
+const CHECK_INTERVAL_MS = 100
 
 /** Tracks the files that a folder's upload has begun, and delays a cancel until they are finished or removed. */
 export class UnfinishedFiles {

@@ -112,6 +112,7 @@ export class BufferedChannel {
   /** Reads between `least` and `most` bytes, in the chunks in which they arrived. */
   async readChunks(least: number, most: number = least, allowance = 0): Promise<Uint8Array[]> {
     await this.#until(() => this.#unreadBytes >= least, allowance)
+
     let count = 0
     let missing = Math.min(most, this.#unreadBytes)
     this.#unreadBytes -= missing
@@ -120,12 +121,14 @@ export class BufferedChannel {
       missing -= length
       count++
     }
+
     const taken = this.#pieces.splice(0, count)
     const [split] = this.#pieces
     if (missing > 0 && split !== undefined) {
       taken.push(split.subarray(0, missing))
       this.#pieces[0] = split.subarray(missing)
     }
+
     if (this.#unreadBytes <= MAX_UNREAD_BYTES / 2) this.#pause(false)
     return taken
   }

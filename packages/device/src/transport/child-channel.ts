@@ -2,8 +2,10 @@ import type { ChildProcess } from 'node:child_process'
 import { DeviceError } from '../target/errors.ts'
 import { type Exit, OUTPUT_NAMES, type ProgramChannel, type ProgramListener } from './multiplexer.ts'
 
-/** How often SIGTERM is repeated before SIGKILL is sent, and the interval between the signals. */
-const [SIGNAL_REPEATS, SIGNAL_INTERVAL_MS] = [10, 200]
+/** How often SIGTERM is repeated before SIGKILL is sent. */
+const SIGNAL_REPEATS = 10
+/** The interval between the signals. */
+const SIGNAL_INTERVAL_MS = 200
 
 /**
  * Uses the standard streams of a detached child process as a channel.

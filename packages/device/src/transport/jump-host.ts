@@ -95,6 +95,7 @@ class Connection {
     const socket = `${folder}/jump-${nextSocketId++}`
     const config = `${socket}.config`
     await writeFile(config, buildSharedConfig(socket), { mode: 0o600 })
+
     const ssh = createOpenSsh(target, socket)
     this.#ssh = ssh
     let isOpen = false
@@ -103,6 +104,7 @@ class Connection {
       rm(config, { force: true }).catch(() => {})
       this.#reportEnd()
     }
+
     await ssh.open({ data: () => {}, end }, this.#abortController.signal)
     isOpen = true
     ssh.keepProcessAlive(false)
@@ -155,6 +157,7 @@ class Connection {
       const about = { ...failure, hop: `${hop} behind ${this.#hop}` }
       return Object.assign(errorFromLog(reason, about), { hop })
     }
+
     if (!(failure instanceof ConnectionLost)) return failure
     // Wait briefly. If the connection to the jump host also ends, report that loss as the cause
     if (!(await settlesWithin(this.#ended, END_DETECTION_MS))) return failure

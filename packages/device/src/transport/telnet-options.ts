@@ -1,12 +1,29 @@
-/** Commands and options of RFC 854, 856, 857, 858, 1073 and 1091. */
-const [SE, SB, WILL, WONT, DO, DONT, IAC] = [240, 250, 251, 252, 253, 254, 255] as const
-const [BINARY, ECHO, SUPPRESS_GO_AHEAD, TERMINAL_TYPE, WINDOW_SIZE] = [0, 1, 3, 24, 31] as const
+// The commands of RFC 854
+const SE = 240
+const SB = 250
+const WILL = 251
+const WONT = 252
+const DO = 253
+const DONT = 254
+const IAC = 255
+
+// The options of RFC 856, 857, 858, 1073 and 1091
+const BINARY = 0
+const ECHO = 1
+const SUPPRESS_GO_AHEAD = 3
+const TERMINAL_TYPE = 24
+const WINDOW_SIZE = 31
+
 /**
  * The options that the client enables on request. BINARY is included because, without it, GNU telnetd clears
  * the eighth bit of each byte.
  */
 const CLIENT_OPTIONS = [BINARY, SUPPRESS_GO_AHEAD, TERMINAL_TYPE, WINDOW_SIZE]
-const [IS, SEND] = [0, 1] as const
+
+// The subcommands of TERMINAL_TYPE
+const IS = 0
+const SEND = 1
+
 /**
  * The window size, 510 by 200. It is wide enough to avoid wrapping, and has no byte 255 that would need
  * escaping.

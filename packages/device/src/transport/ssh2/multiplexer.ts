@@ -52,11 +52,13 @@ export class Ssh2Multiplexer implements Multiplexer {
       })
     })
     opened.catch((error: Error) => listener.end(refusedExit(error.message)))
+
     const use = (action: (channel: SessionChannel) => unknown) => void opened.then(action, () => {})
     const pause = (isPaused: boolean) =>
       use((channel) => {
         for (const each of [channel, channel.stderr]) each[isPaused ? 'pause' : 'resume']()
       })
+
     let unwatch: (() => void) | undefined
     return {
       write: (bytes) =>
@@ -91,6 +93,7 @@ export class Ssh2Multiplexer implements Multiplexer {
   #watch(channel: SessionChannel, listener: ProgramListener): void {
     let status: number | null = null
     this.#channels.add(channel)
+
     for (const [name, stream] of [
       ['stdout', channel],
       ['stderr', channel.stderr],
@@ -101,6 +104,7 @@ export class Ssh2Multiplexer implements Multiplexer {
           listener.data(name, bytes)
           this.#limitUnread()
         })
+
     channel.on('exit', (code: number | null, signal: NodeJS.Signals) => {
       status = code ?? 128 + (constants.signals[signal] ?? 0)
     })

@@ -80,7 +80,11 @@ export class SftpClient {
       PACKET_TYPE.extendedReply,
     )
     if (limits === null) return
-    const [, read, write] = [limits.uint64(), limits.uint64(), limits.uint64()]
+
+    // Skip the maximum packet length
+    limits.uint64()
+    const read = limits.uint64()
+    const write = limits.uint64()
     this.maxRequestBytes = Math.min(read || MAX_REQUEST_BYTES, write || MAX_REQUEST_BYTES, MAX_REQUEST_BYTES)
   }
 
@@ -197,7 +201,10 @@ export class SftpClient {
       const count = reply.type === PACKET_TYPE.name ? fields.uint32() : 0
       if (count === 0) break
       for (let at = 0; at < count; at++) {
-        const [name, , status] = [fields.bytes().toString(), fields.bytes(), fields.status()]
+        const name = fields.bytes().toString()
+        // Skip the long name, which is a line in the format of `ls -l`
+        fields.bytes()
+        const status = fields.status()
         if (!/^\.\.?$/.test(name) || ++dotCount > 2) yield { name, ...status }
       }
     }

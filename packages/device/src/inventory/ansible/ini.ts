@@ -31,7 +31,10 @@ export function readIni({ file, text }: Source, groups: Groups, warn: Warn): voi
     const at = { file, line: index + 1 }
     if (/^([#;]|$)/.test(content)) continue
     const [, name, type = 'hosts'] = /^\[([^\]:]+)(?::(\w+))?\]\s*([#;].*)?$/.exec(content) ?? []
-    if (name !== undefined) [group, kind] = [groups.group(name, at), type]
+    if (name !== undefined) {
+      group = groups.group(name, at)
+      kind = type
+    }
     if (!['hosts', 'vars', 'children'].includes(kind))
       throw inventoryError(at, at.line, `the section is ${JSON.stringify(kind)}, not vars or children`)
     if (name !== undefined) continue

@@ -79,7 +79,8 @@ export function findJumpHosts(
   options: SshOptions,
   user: string | undefined,
 ): { jump: Place[]; port?: string } {
-  const [hosts = 'none', command = 'none'] = [options.get('proxyjump'), options.get('proxycommand')]
+  const hosts = options.get('proxyjump') ?? 'none'
+  const command = options.get('proxycommand') ?? 'none'
   if (hosts.toLowerCase() !== 'none')
     return { jump: hosts.split(',').map((url) => ({ url, ...pickSshConfig(options) })) }
   if (command.toLowerCase() === 'none') return { jump: [] }

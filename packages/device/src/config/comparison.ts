@@ -85,7 +85,6 @@ export class Comparison {
         : []
       return [...reset, this.#buildAddition(each)]
     })
-
     return { remove, add }
   }
 

@@ -24,8 +24,8 @@ export function parseStatements(
 ): Statement[] {
   const root: Statement[] = []
   const open: { indent: number; statement: Statement }[] = []
-  const sources = splitSourceLines(configuration, side)
 
+  const sources = splitSourceLines(configuration, side)
   for (const command of splitCommands(
     sources.map(({ text }) => text),
     grammar,

@@ -44,7 +44,6 @@ export class Conversation {
     const isNew =
       limits.newPrompt || changesPrompt || dialogue.behaviour.relearn.some((each) => line.search(each) >= 0)
     const exchange = this.#createExchange(input, isNew ? 'soon' : null)
-
     try {
       const end = await this.#run(exchange, limits)
       const state = shellStateOf(end)

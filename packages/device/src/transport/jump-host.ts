@@ -104,7 +104,6 @@ class Connection {
       rm(config, { force: true }).catch(() => {})
       this.#reportEnd()
     }
-
     await ssh.open({ data: () => {}, end }, this.#abortController.signal)
     isOpen = true
     ssh.keepProcessAlive(false)

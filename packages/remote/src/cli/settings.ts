@@ -1,8 +1,9 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import type { Identity } from 'czmq'
 import { decodeText, looksLikeKey, parseDuration, parseJson } from 'czmq/text'
 import { findNearestName } from '../common/suggestions.ts'
 import { UsageError } from './problems.ts'
+import { readBytes } from './read-bytes.ts'
 import { isKubernetesVariable } from './service-variables.ts'
 
 /**
@@ -214,7 +215,7 @@ function readFileSettings(path: string): Settings {
     )
   let json: unknown
   try {
-    json = parseJson(decodeText(readFileSync(path)))
+    json = parseJson(decodeText(readBytes(path)))
   } catch (error) {
     throw new UsageError(`${path}: ${(error as Error).message}`)
   }

@@ -80,6 +80,7 @@ export class Submission {
     }
   }
 
+  /** Whether to wait for further confirmations. After a failed write, unconfirmed tasks are not awaited. */
   get #isUnfinished(): boolean {
     return this.#unconfirmedCount > 0 && this.#failures.length === 0
   }
@@ -109,6 +110,7 @@ export class Submission {
       const read = () => store.getRecord(task, signal)
       const record = writer.isResumed ? await writer.check.compare(index, payload, { read, signal }) : null
       const outcome = await writer.submit(task, record, signal)
+      // A number is the task's sequence number. Any other outcome is a result, which may have been stored meanwhile
       if (typeof outcome !== 'number' && outcome !== record) writer.check.verify(index, payload, outcome)
     } catch (error) {
       this.#failures.push(error)

@@ -79,8 +79,10 @@ export class Rules<Action extends string> {
   }
 
   /**
-   * Whether a rule denies a member by name. Denials that only set a default are skipped: those of all names,
-   * and those of the whole interface to everyone, if the caller may use a method of it, such as `login`.
+   * Whether a rule denies a member by name. Two kinds of denial only set a default, and are skipped:
+   *
+   * - a denial of all names (`*`);
+   * - a denial of the whole interface to everyone, if the caller may use one of its methods, such as `login`.
    */
   deniesByName(
     this: Rules<'call'>,
@@ -189,6 +191,7 @@ export function createRulesHook(rules: Rules<'call'>, provider: Provider): Hook 
 function findDeniedInterface(call: Invocation, rules: Rules<'call'>, provider: Provider): string | undefined {
   const { caller, user } = call.context
   const subject = { key: caller.key, user }
+  // `.name` reads an attribute, and `=name` sets it
   const member = call.method.replace(/^[.=]/, '')
   const allows = (name: string): boolean => rules.allows('call', `${name}.${member}`, subject)
   if (call.interface !== null) return allows(call.interface) ? undefined : call.interface

@@ -168,7 +168,8 @@ export class ReferenceTable implements References {
     const origin = stubOrigins.get(value)
     if (origin?.table === this.stubs) return { yours: origin.id }
     if (typeof value === 'function') return { function: this.#export(value, sent) }
-    // If the peer cannot reach the proxy's service itself, export the proxy and forward its calls
+    // A proxy without a table stands for an interface, which the peer may be able to reach itself. Any other
+    // proxy is exported, and its calls are forwarded
     if (origin)
       return (origin.table === null && this.#port.introduce(value)) || this.#exportObject(value, sent)
     if (isStream(value)) return { stream: this.#exportStream(StreamSource.of(value), sent) }
@@ -260,11 +261,15 @@ export class ReferenceTable implements References {
   releaseLateItems({ id, seq, values, result }: Header): void {
     const receivedCount = this.#endedStreams.get(id as number)
     if (receivedCount === undefined) return
+
+    // Only END has no values
     if (!Array.isArray(values)) {
       this.#endedStreams.delete(id as number)
       this.releaseUnusedReferences(result)
       return
     }
+
+    // `seq` is the index of the message's first item
     this.releaseUnusedReferences(values.slice(Math.max(0, receivedCount - Number(seq))))
     this.#endedStreams.set(id as number, Math.max(receivedCount, Number(seq) + values.length))
   }

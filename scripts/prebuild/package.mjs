@@ -4,6 +4,7 @@ import { copyFileSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node
 import { basename, dirname, join } from 'node:path'
 import { SetupError } from '../setup/machine.mjs'
 import { packageFolder } from './folders.mjs'
+import { formatPatchNotice } from './notices.mjs'
 import { describePatch, readPatches } from './patches.mjs'
 import { computeRecipe } from './recipe.mjs'
 import { readSources } from './sources.mjs'
@@ -20,12 +21,12 @@ import { readSources } from './sources.mjs'
  */
 export function fillPackage(machine, target, file, facts) {
   const folder = packageFolder(machine, target)
-  const sources = readSources(machine).packages
+  const sources = readSources(machine)
   const licences = join(folder, 'LICENSES')
   rmSync(licences, { recursive: true, force: true })
   mkdirSync(licences)
   copyFileSync(join(machine.project, 'LICENSE'), join(licences, 'czmq.node.txt'))
-  for (const [name, { licences: files }] of Object.entries(sources)) {
+  for (const [name, { licences: files }] of Object.entries(sources.packages)) {
     for (const each of files) {
       const from = join(dirname(file), name, each)
       if (!existsSync(from)) throw new SetupError(`the source of ${name} has no ${each}`)
@@ -39,7 +40,7 @@ export function fillPackage(machine, target, file, facts) {
   copyFileSync(file, join(folder, 'czmq.node'))
   // Include our patches, because the libraries' licences require that changes are stated and made available
   const patches = readPatches(machine)
-  writeFileSync(join(licences, 'patches.txt'), patches.map(({ path, text }) => `${path}\n${text}`).join('\n'))
+  writeFileSync(join(licences, 'patches.txt'), formatPatchNotice(sources, patches))
   const changes = patches.map(describePatch)
   const description = {
     ...describeVersions(sources, facts),
@@ -51,11 +52,11 @@ export function fillPackage(machine, target, file, facts) {
 }
 
 /**
- * @param {Record<string, import('./sources.mjs').Source>} sources
+ * @param {import('./sources.mjs').Sources} sources
  * @param {BinaryInfo} facts
  */
-function describeVersions(sources, { sha256, requires }) {
-  const versionOf = (/** @type {string} */ name) => sources[name]?.version.replace(/-.*/, '')
+function describeVersions({ archives, packages }, { sha256, requires }) {
+  const versionOf = (/** @type {string} */ name) => packages[name]?.version.replace(/-.*/, '')
   return {
     libczmq: versionOf('czmq'),
     libzmq: versionOf('zeromq3'),
@@ -63,8 +64,9 @@ function describeVersions(sources, { sha256, requires }) {
     drafts: true,
     ...requires,
     sha256,
+    archives,
     sources: Object.fromEntries(
-      Object.entries(sources).map(([name, { version, folder, files }]) => [name, { version, folder, files }]),
+      Object.entries(packages).map(([name, { version, folder, files }]) => [name, { version, folder, files }]),
     ),
   }
 }

@@ -10,8 +10,12 @@ import { readSources } from './sources.mjs'
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 /** @typedef {import('./targets.mjs').Target} Target */
 
-/** The build scripts that all targets use. */
-const SHARED_BUILD_SCRIPTS = ['scripts/prebuild/compile.mjs', 'scripts/prebuild/link.mjs']
+/** The build scripts that all targets use. A package with outdated notices is stale, too. */
+const SHARED_BUILD_SCRIPTS = [
+  'scripts/prebuild/compile.mjs',
+  'scripts/prebuild/link.mjs',
+  'scripts/prebuild/notices.mjs',
+]
 
 /**
  * Returns the SHA-256 of each input, by path.

@@ -10,7 +10,7 @@ import { findLinkProblems } from './links.mjs'
 import { sortForPublishing } from './order.mjs'
 import { findContentProblems } from './pack/contents.mjs'
 import { packTarballs } from './pack/tarballs.mjs'
-import { listManualSteps, listPublishCommands } from './person.mjs'
+import { listManualSteps, listPublishCommands, NAME_STEP } from './person.mjs'
 import { readPackage } from './read.mjs'
 import { findSizeProblems } from './sizes.mjs'
 import { findGitProblems } from './tree.mjs'
@@ -24,7 +24,8 @@ runScript('release', () => {
   const version = manifests[0]?.version ?? ''
   if (!values['dry-run']) {
     const names = sortForPublishing(manifests)
-    throw new SetupError(`this script does not publish. Run npm run release -- --dry-run, and then these commands:
+    throw new SetupError(`this script does not publish. Run npm run release -- --dry-run, and then the commands below.
+${NAME_STEP}
 ${listPublishCommands(names, version).join('\n')}`)
   }
   checkRelease(manifests, version)

@@ -1,5 +1,10 @@
 // The steps of a release that a person must do by hand.
 
+/** npm checks a new name only when the package is published, and a published version can never be used again. */
+export const NAME_STEP =
+  'First release only: publish the tarball of czmq before the native packages, because npm may refuse the name as too similar to zmq. ' +
+  "If npm refuses it, publish nothing else: ask npm's support for the name, or rename the packages."
+
 /**
  * @param {string} version
  * @param {boolean} isDated whether CHANGELOG.md has the date of the release
@@ -10,12 +15,13 @@ export function listManualSteps(version, isDated) {
     'package.json: set repository, bugs and homepage. Packing gives them to the other packages.',
     'Dependencies: run npm outdated. Each range in peerDependencies must include the latest version, after its tests have passed.',
     'Tests: .ci/run --full must pass for this commit, with the recordings of devices.',
-    'Registry: the name czmq and the scope @czmq must belong to your account, which needs two-factor authentication.',
+    'Registry: create the organisation czmq, which owns the scope @czmq. Your account needs two-factor authentication.',
     'Tests on real Windows, macOS and Alpine: the workflow ci must have one green run for this commit, with all its jobs.',
     '@czmq/device: no job logs in to a host from these systems. Run a command over ssh from each by hand.',
     ...(isDated ? [] : [`CHANGELOG.md: write the date of the release after "## ${version}".`]),
     'All READMEs, CHANGELOG.md, getting-started.md, installing.md, comparison.md and coming-from-zeromq.js.md: remove the notes that czmq is not on npm, and say what ran on real machines.',
     'Reference: host build/docs of npm run docs, and link it from all READMEs.',
+    NAME_STEP,
     'Publish: npm run release prints the commands.',
   ]
 }

@@ -130,6 +130,13 @@ describe('the release check', () => {
     assert.doesNotMatch(listManualSteps('1.2.0', true).join('\n'), /the date/)
   })
 
+  it('settles the name czmq before any native package is published', () => {
+    assert.match(
+      listManualSteps('1.2.0', true).join('\n'),
+      /create the organisation.*czmq before the native packages.*publish nothing else.*\nPublish:/s,
+    )
+  })
+
   it('prints the publish commands but never publishes when run without --dry-run', () => {
     const script = join(import.meta.dirname, '../../scripts/release/main.mjs')
     const { version } = JSON.parse(readFileSync(join(import.meta.dirname, '../../package.json'), 'utf8'))
@@ -139,8 +146,9 @@ describe('the release check', () => {
         assert.equal(error.status, 1)
         assert.match(
           String(error.stderr),
-          /^release: this script does not publish\. Run npm run release -- --dry-run, and then these commands/,
+          /^release: this script does not publish\. Run npm run release -- --dry-run, and then the commands below/,
         )
+        assert.match(String(error.stderr), /czmq before the native packages.*npm publish/s)
         assert(String(error.stderr).includes(`npm publish --access public build/pack/czmq-${version}.tgz`))
         return true
       },

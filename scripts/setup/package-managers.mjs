@@ -39,6 +39,7 @@ const LINUX_MANAGERS = {
   },
 }
 
+const AUR_ADVICE = 'If pacman does not find czmq, install it from the AUR, and try again.'
 const WINDOWS_ADVICE =
   'A clone cannot build it on Windows. Use the clone in WSL, or install the tarballs with the native package for Windows (docs/guide/installing.md).'
 
@@ -53,7 +54,9 @@ export function suggestInstallation(needs, machine) {
   if (machine.platform === 'darwin') return suggestForMacos(needs, machine)
   const name = Object.keys(LINUX_MANAGERS).find((each) => findProgram(machine, each) !== null) ?? ''
   const packages = packagesOf(name, needs)
-  if (packages.length > 0) return `Run: ${formatCommand(name, packages, machine)}`
+  const advice = `Run: ${formatCommand(name, packages, machine)}`
+  if (name === 'pacman' && packages.includes('czmq')) return `${advice}\n${AUR_ADVICE}`
+  if (packages.length > 0) return advice
   const ownFile = needs.includes('library') ? ', or set CZMQ_LIBRARY=/path/to/libczmq.so' : ''
   return `Use your system's package manager${ownFile}.`
 }

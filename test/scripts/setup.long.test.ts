@@ -277,7 +277,8 @@ describe('setup', () => {
 
     for (const [manager, command] of Object.entries({
       dnf: 'sudo dnf install czmq',
-      pacman: 'sudo pacman -S --needed czmq',
+      pacman:
+        'sudo pacman -S --needed czmq\nIf pacman does not find czmq, install it from the AUR, and try again.',
       apk: 'sudo apk add czmq',
       zypper: 'sudo zypper install libczmq4',
     }))

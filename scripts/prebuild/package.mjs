@@ -66,7 +66,10 @@ function describeVersions({ archives, packages }, { sha256, requires }) {
     sha256,
     archives,
     sources: Object.fromEntries(
-      Object.entries(packages).map(([name, { version, folder, files }]) => [name, { version, folder, files }]),
+      Object.entries(packages).map(([name, { version, folder, files }]) => [
+        name,
+        { version, folder, files },
+      ]),
     ),
   }
 }

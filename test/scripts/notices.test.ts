@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { formatPatchNotice } from '../../scripts/prebuild/notices.mjs'
+import { readPatches } from '../../scripts/prebuild/patches.mjs'
+import { readSources } from '../../scripts/prebuild/sources.mjs'
+import { targets } from '../../scripts/prebuild/targets.mjs'
+import { thisMachine } from '../../scripts/setup/machine.mjs'
+
+describe('the notices of the native packages', () => {
+  const machine = thisMachine()
+  const sources = readSources(machine)
+  const patches = readPatches(machine)
+  const notice = formatPatchNotice(sources, patches)
+
+  it("state the licence of each patched library, and extend libzmq's exception", () => {
+    for (const { source } of patches) assert.match(notice, new RegExp(`^\\* ${source}: \\w+-\\d`, 'm'))
+    assert.match(notice, /extend that exception to our modified version of libzmq/)
+  })
+
+  it('give the address of each source file', () => {
+    const lines = notice.split('\n')
+    for (const { folder, files } of Object.values(sources.packages)) {
+      for (const file of Object.keys(files))
+        assert(lines.includes(`${sources.archives[0]}/${folder}/${file}`), file)
+    }
+  })
+
+  it('contain each patch', () => {
+    for (const { path, text } of patches) assert(notice.includes(`${path}\n${text}`), path)
+  })
+
+  it('cover the SHA-1 and slre that CZMQ embeds', () => {
+    assert(sources.packages.czmq?.licences.includes('debian/copyright'))
+    for (const { name } of targets) {
+      const manifest = readFileSync(join(machine.project, `packages/native-${name}/package.json`), 'utf8')
+      assert.match(JSON.parse(manifest).license, /BSD-3-Clause AND Beerware/, name)
+    }
+  })
+})

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { parse } from 'yaml'
+import { BUILD_PROGRAMS } from '../../scripts/prebuild/programs.mjs'
 
 interface Job {
   'runs-on': string
   needs?: string
-  steps: { run?: string; with?: { name?: string } }[]
+  steps: { run?: string; env?: Record<string, string>; with?: { name?: string } }[]
 }
 
 const read = (name: string): string => readFileSync(new URL(`../../${name}`, import.meta.url), 'utf8')
@@ -44,6 +45,18 @@ describe('the GitHub workflow', () => {
   it('runs .ci/run --full, which checks the Python code', () => {
     assert(jobs['linux-x64']?.steps.some(({ run }) => run === '.ci/run --full'))
     assert.match(read('.ci/run'), /ruff" check && .*ruff" format --check && .*mypy"/)
+  })
+
+  it('skips the script prepare on Windows, where a clone cannot build libczmq', () => {
+    const step = jobs.windows?.steps.find(({ run }) => run?.startsWith('npm ci'))
+    assert.deepEqual(step?.env, { CZMQ_SETUP: 'running' })
+  })
+
+  it('installs ip and the build tools for pack:check', () => {
+    const words = jobs.packages?.steps[0]?.run?.split(/\s+/) ?? []
+    // dpkg-dev depends on make and patch
+    const tools = Object.values(BUILD_PROGRAMS).filter((name) => name !== 'make' && name !== 'patch')
+    for (const name of ['iproute2', ...tools]) assert(words.includes(name), name)
   })
 
   it('runs only scripts that package.json has', () => {

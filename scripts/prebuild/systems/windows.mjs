@@ -40,6 +40,8 @@ export const windows = {
       ...['-O2', ...nodeIncludeOptions(job.machine), '-xc', ...WINDOWS_SOURCES, '-xnone'],
       ...[writeExportList(job, whole), '-Wl,--whole-archive', ...whole, '-Wl,--no-whole-archive', ...others],
       ...['-Wl,--gc-sections', '-Wl,--no-insert-timestamp', '-Wl,--wrap=__imp_recvfrom'],
+      // By default, the linker derives the base address from the output's path. Windows randomises it anyway
+      '-Wl,--disable-auto-image-base',
       ...systemLibraries.map((name) => `-l${name}`),
     ])
     return output

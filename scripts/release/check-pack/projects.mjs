@@ -12,8 +12,8 @@ import {
   symlinkSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { basename, join } from 'node:path'
-import { run, SetupError } from '../../setup/machine.mjs'
+import { basename, dirname, join } from 'node:path'
+import { findProgram, run, SetupError } from '../../setup/machine.mjs'
 import { createIsolatedRunner, findNpmScript } from './isolation.mjs'
 import { provideTools } from './tools.mjs'
 
@@ -37,10 +37,12 @@ export function* testProjects(machine, packed, installed, wanted) {
   const sources = join(machine.project, 'test/package/packed')
   const tools = provideTools(machine)
   const folder = mkdtempSync(join(tmpdir(), 'czmq-projects-'))
+  // The projects' scripts run npm, which is not in /usr/bin if Node was installed elsewhere
+  const npmFolder = dirname(String(findProgram(machine, 'npm')))
   const runNode = createIsolatedRunner(
     machine,
     [tools.node],
-    [join(tools.modules, '.bin'), '/usr/bin', '/bin'],
+    [join(tools.modules, '.bin'), npmFolder, '/usr/bin', '/bin'],
   )
   try {
     // Put the tools one folder above the packages, so that a tool's dependency cannot shadow a package's

@@ -3,6 +3,9 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { device, Inventory, secret } from '@czmq/device'
 import { freshFolder } from '../../helpers/folder.ts'
+import { failOnUnhandledRejections } from '../../helpers/rejections.ts'
+
+failOnUnhandledRejections()
 
 /** The servers run on Linux, outside Wine. */
 const ssh = `ssh://ada@127.0.0.1:${process.env.CZMQ_TEST_SSH}`

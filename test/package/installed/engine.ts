@@ -7,6 +7,9 @@ import { join } from 'node:path'
 import { setInterval } from 'node:timers/promises'
 import { Engines, module } from '@czmq/engine'
 import { freshFolder } from '../../helpers/folder.ts'
+import { failOnUnhandledRejections } from '../../helpers/rejections.ts'
+
+failOnUnhandledRejections()
 
 /** A program whose engine sends its pid to a port, and then computes forever. */
 const BUSY_ENGINE_PROGRAM = `import('@czmq/engine').then(async ({ Engines }) => {

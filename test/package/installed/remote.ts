@@ -10,6 +10,9 @@ import { Context, Daemon, JournalStore, Nameserver } from '@czmq/remote'
 import { HttpGateway } from '@czmq/remote/http'
 import { Certificate } from 'czmq'
 import { freshFolder } from '../../helpers/folder.ts'
+import { failOnUnhandledRejections } from '../../helpers/rejections.ts'
+
+failOnUnhandledRejections()
 
 const address = 'tcp://127.0.0.1:*'
 const shop = {

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { execFile } from 'node:child_process'
+import { promisify } from 'node:util'
 import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync } from 'node:zlib'
 import type { HttpGateway } from '../../src/http.ts'
 import { connectTo, readResponse, sendRawRequest, useGateway } from './gateway.ts'
@@ -30,6 +32,14 @@ describe("the gateway's HTTP handling", () => {
   it('keeps an idle connection for longer than the 60 s for which proxies reuse it', async () => {
     const { headers } = await post('[1]', { 'content-type': 'application/json' })
     assert.equal(headers.get('keep-alive'), 'timeout=65')
+  })
+
+  it('closes the connection after /health, so that a script that reads only the status ends', async () => {
+    const script = 'http.get(process.argv[1], ({ statusCode }) => console.log(statusCode))'
+    const args = ['--eval', script, `${gateway.url}health`]
+    // The limit is below the 65 s for which the gateway keeps other connections
+    const { stdout } = await promisify(execFile)(process.execPath, args, { timeout: 55_000 })
+    assert.equal(stdout, '200\n')
   })
 
   it('responds to HEAD like GET, without a body', async () => {

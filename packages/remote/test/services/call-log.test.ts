@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { until } from '../../../../test/helpers/until.ts'
 import { collectWarnings } from '../../../../test/helpers/warnings.ts'
-import { type CallLogEntry, callLog, invoke, type Remote } from '../../src/index.ts'
+import { type CallLogEntry, callLog, invoke, ping, type Remote } from '../../src/index.ts'
+import { withStoppedClock } from '../helpers/clock.ts'
 import { useFixtures } from '../helpers/fixtures.ts'
 
 const THIS_FILE_FRAME = /call-log\.test\.ts:\d+/
@@ -76,5 +77,23 @@ describe('callLog, when its function rejects', () => {
       warnings.map(({ code, message }) => [code, message]),
       [['CZMQ_REMOTE_LOG_FAILED', 'callLog could not write an entry: Error: The disk is full']],
     )
+  })
+
+  it('warns at most once a minute for each hook', async () => {
+    const daemon = await start()
+    for (const name of ['a', 'b']) daemon.use(callLog(() => Promise.reject(new Error(name))))
+    daemon.provide('com.foo.stock', { price: () => 42 })
+    const proxy = context().connect<Stock>(daemon.address, 'com.foo.stock')
+    const countWarnings = async (): Promise<number> =>
+      (await collectWarnings(() => Promise.all([proxy.price({}), proxy.price({})]))).length
+
+    await ping(proxy)
+    await withStoppedClock(async (advance) => {
+      assert.equal(await countWarnings(), 2)
+      advance(59_999)
+      assert.equal(await countWarnings(), 0)
+      advance(1)
+      assert.equal(await countWarnings(), 2)
+    })
   })
 })

@@ -42,7 +42,7 @@ export function useGateway(object: Record<string, (...args: never[]) => unknown>
 }
 
 /** Opens a raw TCP connection to the gateway. */
-export function connectTo({ url }: HttpGateway): Socket {
+export function connectTo({ url }: Pick<HttpGateway, 'url'>): Socket {
   const socket = connect(Number(new URL(url).port), '127.0.0.1')
   socket.on('error', () => undefined)
   return socket

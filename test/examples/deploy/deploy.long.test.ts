@@ -66,6 +66,19 @@ function testCommands(unitsOf: (folder: string) => Unit[]): void {
     }
   })
 
+  if (unitsOf === kubernetesUnits)
+    it('count a running pod as ready only if the nameservers know it', async () => {
+      for (const unit of ['stock', 'engines'].flatMap((role) => deployment.unitsOf(role).slice(0, 1))) {
+        const environment = {
+          ...unit.environment,
+          POD_NAME: 'unregistered',
+          CZMQ_REMOTE_CONNECT_TIMEOUT: '5s',
+        }
+        const probe = deployment.run({ ...unit, environment }, unit.healthCheck ?? [])
+        await assert.rejects(probe.succeeded(), /\/unregistered/)
+      }
+    })
+
   it('restart the service and the nameservers under load, and execute each call once', async () => {
     const load = deployment.runAsAdmin('node', LOAD, GATEWAY, key)
     const moreOrders = (): Promise<void> => {

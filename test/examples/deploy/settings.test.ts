@@ -11,6 +11,15 @@ function readSection(program: string, name: string): string {
   return sections.find((each) => each.startsWith(`[${name}]`)) ?? ''
 }
 
+/** Returns a setting of a program's Deployment or StatefulSet. */
+function readWorkload(program: string, ...path: (string | number)[]): unknown {
+  const documents = parseAllDocuments(readExample(`kubernetes/${program}.yaml`))
+  return documents.find((each) => each.hasIn(['spec', 'template']))?.getIn(['spec', ...path])
+}
+
+const readContainer = (program: string, ...path: string[]): unknown =>
+  readWorkload(program, 'template', 'spec', 'containers', 0, ...path)
+
 describe('the settings of examples/deploy', () => {
   for (const program of ['names', 'stock', 'gateway', 'engines']) {
     it(`let systemd restart a unit however often it fails: ${program}`, () => {
@@ -25,6 +34,19 @@ describe('the settings of examples/deploy', () => {
       )
     })
   }
+
+  it('request under two CPUs, even while a rollout adds a pod of each program', () => {
+    let millicores = 0
+    for (const program of ['names', 'stock', 'gateway', 'engines']) {
+      const request = String(readContainer(program, 'resources', 'requests', 'cpu'))
+      const pods = Number(readWorkload(program, 'replicas')) + 1
+      millicores += pods * Number.parseFloat(request) * (request.endsWith('m') ? 1 : 1000)
+    }
+    assert.ok(millicores < 2000, `${millicores} millicores`)
+  })
+
+  it("keep one nameserver running until the DNS cache has the other's new address", () =>
+    assert.ok(Number(readContainer('names', 'readinessProbe', 'initialDelaySeconds')) >= 30))
 
   it('keep a host running if one of its engines runs out of memory', () =>
     assert.match(readSection('engines', 'Service'), /^OOMPolicy=continue$/m))

@@ -70,7 +70,26 @@ describe('JetStreamQueue.open', () => {
   })
 })
 
+/** Gives each NATS package its own nats-core, as npm does if they need different versions. */
+const WITH_TWO_CORES = `
+import { createRequire } from 'node:module'
+const require = createRequire(import.meta.url)
+require('@nats-io/transport-node')
+for (const file of Object.keys(require.cache)) if (file.includes('nats-core')) delete require.cache[file]
+const { JetStreamQueue } = await import('@czmq/engine/jetstream')
+await JetStreamQueue.open({ servers: process.argv[1], name: 'a', timeout: 60_000 })`
+
 describeNats('JetStreamQueue with a NATS server', (nats) => {
+  it('names a missing JetStream if the NATS packages have different copies of nats-core', async () => {
+    const plain = await Nats.make()
+    try {
+      const opened = run(process.execPath, ['--input-type=module', '--eval', WITH_TWO_CORES, plain.address])
+      await rejects(opened, { stderr: /has no JetStream for this account\. Start it with -js/ })
+    } finally {
+      await plain.close()
+    }
+  })
+
   it('tells a server without JetStream from one that does not respond, or that reports an error', async () => {
     const plain = await Nats.make()
     const responder = await connect({ servers: plain.address, timeout: 60_000 })

@@ -4,6 +4,8 @@ export interface Client {
   add(a: number, b: number): Promise<number>
   /** Like {@link add}, for a method whose arguments have schemas. */
   addChecked?(a: number, b: number): Promise<number>
+  /** Like {@link add}, on a new instance that the server disposes of after the call. */
+  addOnNewInstance?(a: number, b: number): Promise<number>
   /** Makes one call, in which the server calls the client back `count` times. Resolves to the number received. */
   callbacks?(count: number): Promise<number>
   /** Calls `add(index, 1)` `count` times as a batch, and resolves to the results. */

@@ -32,6 +32,17 @@ const NUMBER: Remote.Schema<number> = {
   },
 }
 
+/** The class of which the server creates an instance for each call. */
+class Adder {
+  add(a: number, b: number): number {
+    return a + b
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return Promise.resolve()
+  }
+}
+
 function makeBench(): Bench {
   let fires = 0
   let expected = Number.POSITIVE_INFINITY
@@ -77,6 +88,7 @@ class RemoteClient implements Client {
   readonly #address: string
   readonly #bench: Remote.Remote<Bench>
   #checked: Remote.Remote<Pick<Bench, 'add'>> | undefined
+  #perCall: Remote.Remote<Pick<Bench, 'add'>> | undefined
 
   constructor(address: string, options: Options) {
     this.#com = new Context({ timeout: 60_000, ...options, ...certificateOf('client') })
@@ -91,6 +103,11 @@ class RemoteClient implements Client {
   addChecked(a: number, b: number): Promise<number> {
     this.#checked ??= this.#com.connect<Pick<Bench, 'add'>>(this.#address, 'checked')
     return this.#checked.add(a, b)
+  }
+
+  addOnNewInstance(a: number, b: number): Promise<number> {
+    this.#perCall ??= this.#com.connect<Pick<Bench, 'add'>>(this.#address, 'percall')
+    return this.#perCall.add(a, b)
   }
 
   async callbacks(count: number): Promise<number> {
@@ -145,6 +162,7 @@ export const createContestant = (options: Options): Contestant => ({
     daemon.provide('bench', makeBench())
     const schema = { args: [NUMBER, NUMBER] }
     daemon.provide('checked', { add: (a: number, b: number) => a + b }, { methods: { add: { schema } } })
+    daemon.provide('percall', Adder, { instance: 'percall', methods: { add: {} } })
     for (let each = 0; each < PROXY_COUNT; each++)
       daemon.provide(`many.m${each}`, { add: (a: number, b: number) => a + b })
     return keys ? `${daemon.address}#${readFileSync(`${keys}/server.z85`, 'utf8')}` : daemon.address

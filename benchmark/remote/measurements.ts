@@ -109,6 +109,11 @@ export const ALL_ROWS: Record<string, Measurement> = {
     (client) => client.addChecked && inFlight(IN_FLIGHT, (index) => client.addChecked?.(index, 1)),
     CALL_PLAN,
   ),
+  [`calls with a disposable instance each, ${IN_FLIGHT} in flight`]: withClient(
+    (client) =>
+      client.addOnNewInstance && inFlight(IN_FLIGHT, (index) => client.addOnNewInstance?.(index, 1)),
+    CALL_PLAN,
+  ),
   'sequential callbacks': withClient(
     (client) => client.callbacks && (async (count) => check(await client.callbacks?.(count), count)),
     CALL_PLAN,

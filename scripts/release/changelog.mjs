@@ -5,6 +5,8 @@ import { join } from 'node:path'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 
+const RELEASE_DATE = /\(\d{4}-\d\d-\d\d\)/
+
 /**
  * @param {Machine} machine
  * @param {string} version
@@ -23,18 +25,36 @@ export function findChangelogProblems(machine, version) {
  * @param {string} version
  */
 export function hasReleaseDate(machine, version) {
-  return /\(\d{4}-\d\d-\d\d\)/.test(readEntry(machine, version)?.heading ?? '')
+  return RELEASE_DATE.test(readEntry(machine, version)?.heading ?? '')
+}
+
+/**
+ * Whether no other version has been published. Only those have a date in their headings.
+ *
+ * @param {Machine} machine
+ * @param {string} version
+ */
+export function isFirstRelease(machine, version) {
+  return readEntries(machine).every((each) => each.version === version || !RELEASE_DATE.test(each.heading))
 }
 
 /**
  * @param {Machine} machine
  * @param {string} version
- * @returns {{ heading: string, text: string } | null}
  */
 function readEntry(machine, version) {
+  return readEntries(machine).find((each) => each.version === version) ?? null
+}
+
+/**
+ * @param {Machine} machine
+ * @returns {{ version: string, heading: string, text: string }[]}
+ */
+function readEntries(machine) {
   const sections = readFileSync(join(machine.project, 'CHANGELOG.md'), 'utf8').split(/^## /m)
-  const found = sections.slice(1).find((each) => each.split(/\s/, 1)[0] === version)
-  if (found === undefined) return null
-  const [heading = '', ...lines] = found.split('\n')
-  return { heading, text: lines.join('\n').trim() }
+  return sections.slice(1).map((section) => {
+    const [heading = '', ...lines] = section.split('\n')
+    const [version = ''] = heading.split(/\s/, 1)
+    return { version, heading, text: lines.join('\n').trim() }
+  })
 }

@@ -4,7 +4,7 @@
 
 import { parseArgs } from 'node:util'
 import { runScript, SetupError, thisMachine } from '../setup/machine.mjs'
-import { findChangelogProblems, hasReleaseDate } from './changelog.mjs'
+import { findChangelogProblems, hasReleaseDate, isFirstRelease } from './changelog.mjs'
 import { findLicenceProblems } from './licences.mjs'
 import { findLinkProblems } from './links.mjs'
 import { sortForPublishing } from './order.mjs'
@@ -23,10 +23,10 @@ runScript('release', () => {
   const manifests = readManifests(machine)
   const version = manifests[0]?.version ?? ''
   if (!values['dry-run']) {
-    const names = sortForPublishing(manifests)
+    const isFirst = isFirstRelease(machine, version)
+    const commands = listPublishCommands(sortForPublishing(manifests, { isFirst }), version)
     throw new SetupError(`this script does not publish. Run npm run release -- --dry-run, and then the commands below.
-${NAME_STEP}
-${listPublishCommands(names, version).join('\n')}`)
+${(isFirst ? [NAME_STEP, ...commands] : commands).join('\n')}`)
   }
   checkRelease(manifests, version)
 })
@@ -45,14 +45,15 @@ function checkRelease(manifests, version) {
   })
   const packed = packTarballs(machine)
   const contents = packed.map((each) => readPackage(machine, each))
+  const packedManifests = contents.map(({ manifest }) => manifest)
   const late = printResults({
-    'dependencies in the tarballs': findVersionProblems(contents.map(({ manifest }) => manifest)),
+    'dependencies in the tarballs': findVersionProblems(packedManifests),
     'files and links': packed.flatMap((each) => findContentProblems(machine, each)),
     licences: contents.flatMap(findLicenceProblems),
     sizes: contents.flatMap(findSizeProblems),
   })
   console.log('\nTarballs, in the order in which they are published:')
-  for (const name of sortForPublishing(contents.map(({ manifest }) => manifest))) {
+  for (const name of sortForPublishing(packedManifests, { isFirst: isFirstRelease(machine, version) })) {
     const found = packed.find((each) => each.name === name)
     if (found) console.log(`  ${(found.bytes / 1e6).toFixed(2)} MB  ${found.file}`)
   }

@@ -6,11 +6,12 @@ import { dependenciesOf } from './versions.mjs'
 
 /**
  * @param {Manifest[]} manifests
+ * @param {{ isFirst?: boolean }} [release] the first release begins with czmq, because npm may refuse that name
  * @returns {string[]} the names
  */
-export function sortForPublishing(manifests) {
+export function sortForPublishing(manifests, { isFirst = false } = {}) {
   /** @type {string[]} */
-  const order = []
+  const order = isFirst ? ['czmq'] : []
   // The repository's package.json does not list the native packages as dependencies, so they are added first
   const natives = manifests.filter(({ name }) => name.includes('/native-'))
   const add = (/** @type {Manifest} */ each) => {

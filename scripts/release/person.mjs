@@ -2,8 +2,8 @@
 
 /** npm checks a new name only when the package is published, and a published version can never be used again. */
 export const NAME_STEP =
-  'First release only: publish the tarball of czmq before the native packages, because npm may refuse the name as too similar to zmq. ' +
-  "If npm refuses it, publish nothing else: ask npm's support for the name, or rename the packages."
+  'First release only: the commands publish czmq before the native packages, because npm may refuse the name as too similar to zmq. ' +
+  "Run them one at a time. If npm refuses czmq, publish nothing else: ask npm's support for the name, or rename the packages."
 
 /**
  * @param {string} version

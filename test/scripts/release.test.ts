@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { findChangelogProblems, hasReleaseDate } from '../../scripts/release/changelog.mjs'
+import { findChangelogProblems, hasReleaseDate, isFirstRelease } from '../../scripts/release/changelog.mjs'
 import { findLicenceProblems } from '../../scripts/release/licences.mjs'
 import { sortForPublishing } from '../../scripts/release/order.mjs'
 import { listManualSteps, listPublishCommands } from '../../scripts/release/person.mjs'
@@ -122,6 +122,15 @@ describe('the release check', () => {
     ])
   })
 
+  it('begins with czmq, and lists it once, until another version has a release date', () => {
+    const names = sortForPublishing([czmq, remote, native], { isFirst: true })
+    assert.deepEqual(names, ['czmq', '@czmq/native-a', '@czmq/remote'])
+
+    writeFileSync(join(folder, 'CHANGELOG.md'), '## 1.3.0\n\n## 1.2.0 (2026-12-24)\n\n## 1.1.0\n')
+    assert.equal(isFirstRelease(machine, '1.2.0'), true)
+    assert.equal(isFirstRelease(machine, '1.3.0'), false)
+  })
+
   it('lists the manual steps for accounts, other systems and the release date', () => {
     assert.match(
       listManualSteps('1.2.0', false).join('\n'),
@@ -148,8 +157,10 @@ describe('the release check', () => {
           String(error.stderr),
           /^release: this script does not publish\. Run npm run release -- --dry-run, and then the commands below/,
         )
-        assert.match(String(error.stderr), /czmq before the native packages.*npm publish/s)
-        assert(String(error.stderr).includes(`npm publish --access public build/pack/czmq-${version}.tgz`))
+        const isFirst = isFirstRelease(thisMachine(), version)
+        assert.equal(/czmq before the native packages.*npm publish/s.test(String(error.stderr)), isFirst)
+        const tarballs = String(error.stderr).match(/(?<=npm publish --access public build\/pack\/).*/g)
+        assert.equal(tarballs?.lastIndexOf(`czmq-${version}.tgz`), isFirst ? 0 : 7)
         return true
       },
     )

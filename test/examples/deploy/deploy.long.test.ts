@@ -75,7 +75,7 @@ function testCommands(unitsOf: (folder: string) => Unit[]): void {
           CZMQ_REMOTE_CONNECT_TIMEOUT: '5s',
         }
         const probe = deployment.run({ ...unit, environment }, unit.healthCheck ?? [])
-        await assert.rejects(probe.succeeded(), /\/unregistered/)
+        await assert.rejects(probe.succeeded(), /ServiceNotFound: .* is provided, but not by/)
       }
     })
 

@@ -72,6 +72,7 @@ const SKIPPED_BY_REASON = {
     'follows links to files',
     'while a link has no target',
     'not certificates as problems',
+    'if the path is a broken link',
   ],
   'Windows has no mount namespaces': ['when the disk is full', 'if the public file cannot be replaced'],
   'Windows counts CPU time in steps of 10 ms or more': ['at a cost that does not grow with their number'],

@@ -8,9 +8,11 @@
 import { existsSync } from 'node:fs'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { SEED } from '../../../../test/helpers/random.ts'
+import { limitToTimeout } from '../../../../test/helpers/timeout.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { HAS_FILE_SERVER } from '../bed/file-server.ts'
 import { testFolder } from '../bed/folder.ts'
+import { describePendingWork } from '../bed/processes.ts'
 import { hasProgram } from '../bed/programs.ts'
 import { startSshd } from '../bed/sshd.ts'
 import { HAS_TELNETD, startTelnetd } from '../bed/telnetd.ts'
@@ -20,6 +22,7 @@ export const DIRECT: readonly Way[] = ['openssh', 'telnet', 'ssh2', 'jump', 'jum
 export const SSH: readonly Way[] = ['openssh', 'agent', 'ssh2', 'jump', 'jump-ssh2']
 export const ALL: readonly Way[] = [...DIRECT, 'agent']
 const WAYS_PER_SCENARIO = process.env.DEVICE_MATRIX === 'all' ? ALL.length : 2
+const TIMEOUT_MS = 120_000
 
 export type AddScenario = (title: string, ways: readonly Way[], run: (cell: Cell) => Promise<void>) => void
 
@@ -27,7 +30,7 @@ export type AddScenario = (title: string, ways: readonly Way[], run: (cell: Cell
 export function describeMatrix(title: string, body: (scenario: AddScenario) => void): void {
   const hasPrograms = HAS_FILE_SERVER && HAS_TELNETD && hasProgram('busybox nc')
   describeWith('sshd or busybox telnetd', hasPrograms, title, function () {
-    this.timeout(120_000)
+    this.timeout(TIMEOUT_MS)
     const { path: folder, remove } = testFolder()
     const stops: (() => unknown)[] = []
     let servers: Servers
@@ -52,16 +55,32 @@ export function describeMatrix(title: string, body: (scenario: AddScenario) => v
       const step = Math.max(1, ways.length >> 1)
       const chosen = [turn, turn + step].map((at) => ways[at % ways.length])
       for (const way of ways.filter((each) => ways.length <= WAYS_PER_SCENARIO || chosen.includes(each)))
-        it(`${scenario} (${way})`, async () => {
-          const cell = new Cell(way, servers)
-          try {
-            await run(cell)
-          } finally {
-            await cell.end()
-          }
-        })
+        it(`${scenario} (${way})`, () => runScenario(new Cell(way, servers), run))
     })
   })
+}
+
+/** Runs a scenario and ends its cell. If either hangs, rejects with what the process is waiting for. */
+async function runScenario(cell: Cell, run: (cell: Cell) => Promise<void>): Promise<void> {
+  let step = 'The scenario'
+  const runAndEnd = async () => {
+    try {
+      await run(cell)
+      step = 'The cleanup'
+    } catch (error) {
+      step = `The cleanup after "${String(error)}"`
+      throw error
+    } finally {
+      await cell.end()
+    }
+  }
+
+  let timer: NodeJS.Timeout | undefined
+  const hang = new Promise<never>((_, reject) => {
+    const report = () => reject(new Error(`${step} has not ended. ${describePendingWork()}`))
+    timer = setTimeout(report, limitToTimeout(TIMEOUT_MS))
+  })
+  await Promise.race([runAndEnd(), hang]).finally(() => clearTimeout(timer))
 }
 
 export const ENDINGS = [

@@ -12,6 +12,7 @@ import { JetStreamQueue } from '../../src/jetstream.ts'
 import { type Program, useMachines } from '../hosts/machines.ts'
 import { range } from '../items.ts'
 import { Cluster } from './cluster.ts'
+import { describeItem } from './cluster-report.ts'
 import { describeWithNats, type Nats } from './nats.ts'
 
 const ROUNDS = Number(process.env.QUEUE_FAULT_ROUNDS ?? 1)
@@ -19,6 +20,7 @@ const TARGETS = ['server', 'worker', 'producer'] as const
 const SIGNALS = ['SIGTERM', 'SIGKILL', 'SIGSTOP'] as const
 /** The number of results to await after a fault. It exceeds the producer's window, so new tasks must run. */
 const RESULTS_PER_STEP = 50
+const STEP_TIMEOUT_MS = 120_000
 
 type Signal = (typeof SIGNALS)[number]
 
@@ -58,14 +60,37 @@ class Deployment {
         if (!process.killed) equal(process.exitCode ?? process.signalCode, null, `After ${fault}: ${err}`)
       return this.readCount >= wanted
     }
-    await until(hasProgressed, { timeout: 120_000, interval: 50, description: `results after ${fault}` })
+    await this.#until(`results after ${fault}`, hasProgressed)
+  }
+
+  /** Waits for a condition. A failure names the step, and describes the item that `reader` waits for. */
+  async #until(step: string, condition: () => boolean, reader = this.#producer): Promise<void> {
+    try {
+      await until(condition, { timeout: STEP_TIMEOUT_MS, interval: 50, description: step })
+    } catch (error) {
+      const state = await describeItem(this.#cluster, readLines(reader).length)
+      const warnings = [reader, ...this.#workers].map(({ err }) => err).join('')
+      throw new Error(`${(error as Error).message}\n${state}\n${warnings}`)
+    }
+  }
+
+  /** Waits for a program's exit, and checks its exit code. */
+  async #expectExit(step: string, program: Program, code: number | null): Promise<void> {
+    const reader = this.#workers.includes(program) ? this.#producer : program
+    await this.#until(step, track(program.ended), reader)
+    equal(await program.ended, code, `${step}: ${program.err}`)
+  }
+
+  async #end(role: string, program: Program, signal: Signal): Promise<void> {
+    program.process.kill(signal)
+    await this.#expectExit(`the exit of a ${role} after ${signal}`, program, signal === 'SIGTERM' ? 0 : null)
   }
 
   /** Stops or pauses a random server, checks that the batch continues, and brings the server back. */
   async server(signal: Signal): Promise<void> {
     const server = this.#cluster.servers[this.#random.below(3)] as Nats
     if (signal === 'SIGSTOP') server.signal(signal)
-    else await server.kill(signal)
+    else await this.#until(`the exit of a server after ${signal}`, track(server.kill(signal)))
     await this.progress(`${signal} of a server`)
     if (signal === 'SIGSTOP') server.signal('SIGCONT')
     else await server.start()
@@ -74,12 +99,12 @@ class Deployment {
 
   /** Stops or pauses a random worker. The other worker must take over its tasks. */
   async worker(signal: Signal): Promise<void> {
-    await until(() => this.#workers.every(({ out }) => out !== ''), { timeout: 120_000 })
+    await this.#until('the start of the workers', () => this.#workers.every(({ out }) => out !== ''))
     const index = this.#random.below(2)
     const worker = this.#workers[index] as Program
     if (signal === 'SIGSTOP') await pause(worker, () => this.progress('SIGSTOP of a worker'))
     else {
-      await end(worker, signal)
+      await this.#end('worker', worker, signal)
       this.#workers[index] = this.#launch('worker')
     }
   }
@@ -88,19 +113,26 @@ class Deployment {
   async producer(signal: Signal): Promise<void> {
     if (signal === 'SIGSTOP') await pause(this.#producer, () => delay(500))
     else {
-      await end(this.#producer, signal)
+      await this.#end('producer', this.#producer, signal)
       this.producers.push(this.#launch('producer'))
     }
   }
 
   /** Restarts the producer with a finite number of items. Resolves to that number when the producer exits. */
   async finish(): Promise<number> {
-    await end(this.#producer, 'SIGKILL')
+    await this.#end('producer', this.#producer, 'SIGKILL')
     const count = this.readCount + 2 * RESULTS_PER_STEP
     this.producers.push(this.#launch('producer', String(count)))
-    equal(await this.#producer.ended, 0, this.#producer.err)
-    for (const worker of this.#workers) if (worker.out !== '') await end(worker, 'SIGTERM')
+    await this.#expectExit(`all ${count} results of the last producer`, this.#producer, 0)
+    for (const worker of this.#workers) if (worker.out !== '') await this.#end('worker', worker, 'SIGTERM')
     return count
+  }
+
+  /** Resolves to the lines of a program that only reads the stored results. */
+  async readStored(): Promise<string[]> {
+    const reader = this.#launch('reader')
+    await this.#expectExit('all results of the reader', reader, 0)
+    return readLines(reader)
   }
 }
 
@@ -113,8 +145,13 @@ async function pause(
   await meanwhile().finally(() => process.kill(pid, 'SIGCONT'))
 }
 
-async function end(program: Program, signal: Signal): Promise<void> {
-  equal(await program.kill(signal), signal === 'SIGTERM' ? 0 : null, program.err)
+/** Returns a condition that is true once the promise has resolved. */
+function track(promise: Promise<unknown>): () => boolean {
+  let isResolved = false
+  void promise.then(() => {
+    isResolved = true
+  })
+  return () => isResolved
 }
 
 function planFaults(random: Random) {
@@ -143,9 +180,7 @@ describeWithNats('a JetStreamQueue on a cluster', function () {
     }
     const count = await deployment.finish()
 
-    const reader = launch('reader')
-    equal(await reader.ended, 0, reader.err)
-    const stored = readLines(reader)
+    const stored = await deployment.readStored()
     equal(stored.length, count)
     for (const [item, line] of stored.entries())
       match(line, new RegExp(item % 50 === 7 ? `^${item} .*item ${item}$` : `^${item} \\{"item":${item},`))

@@ -1,7 +1,16 @@
+import type { ClusterInfo, ConsumerInfo, StreamState } from '@nats-io/jetstream'
 import { freePort } from '../../../../test/helpers/port.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { range } from '../items.ts'
 import { Nats } from './nats.ts'
+
+/** A stream as one server has stored it. */
+export interface StreamDetail {
+  name: string
+  state: StreamState
+  cluster?: ClusterInfo
+  consumer_detail?: ConsumerInfo[]
+}
 
 /** Three real NATS servers that form a JetStream cluster. */
 export class Cluster implements AsyncDisposable {
@@ -28,13 +37,29 @@ export class Cluster implements AsyncDisposable {
 
   /** Resolves when all servers have caught up, so that the cluster survives the loss of any one. */
   async whenHealthy(): Promise<void> {
-    const isHealthy = (port: number) =>
-      fetch(`http://127.0.0.1:${port}/healthz`, { signal: AbortSignal.timeout(10_000) }).then(
+    const isHealthy = (index: number) =>
+      this.#fetch(index, 'healthz').then(
         async (response) => (await response.text()) !== '' && response.ok,
         () => false,
       )
-    for (const port of this.#monitorPorts)
-      await until(() => isHealthy(port), { timeout: 120_000, interval: 100 })
+    for (const index of this.servers.keys())
+      await until(() => isHealthy(index), {
+        timeout: 120_000,
+        interval: 100,
+        description: `the health of the server n${index}`,
+      })
+  }
+
+  /** Resolves to a server's own copies of the streams, which the API reports only for the leader. */
+  async listStreams(index: number): Promise<StreamDetail[]> {
+    const response = await this.#fetch(index, 'jsz?consumers=true')
+    const report = (await response.json()) as { account_details?: { stream_detail?: StreamDetail[] }[] }
+    return report.account_details?.flatMap((account) => account.stream_detail ?? []) ?? []
+  }
+
+  #fetch(index: number, path: string): Promise<Response> {
+    const url = `http://127.0.0.1:${this.#monitorPorts[index]}/${path}`
+    return fetch(url, { signal: AbortSignal.timeout(10_000) })
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

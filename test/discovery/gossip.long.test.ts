@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { Gossip, zmq } from '../../src/index.ts'
-import { runCode } from '../helpers/child.ts'
+import { runChild, runCode } from '../helpers/child.ts'
 import { EVENT_LOOPS } from '../helpers/tools.ts'
 
 const WAIT_OPTIONS = { timeout: 30_000 }
@@ -76,6 +76,20 @@ describe('Gossip', () => {
     await assert.rejects(other.bind(endpoint), { code: 'EADDRINUSE' })
     await one.bind('inproc://gossip-face')
     await assert.rejects(other.bind('inproc://gossip-face'), { code: 'EADDRINUSE' })
+  })
+
+  it('encrypts, and rejects a peer without keys, after the remedy for a key pair outside keys', async () => {
+    const { code, stdout, stderr } = await runChild('test/discovery/children/misplaced-keys.ts')
+    assert.equal(code, 0, stderr)
+    const { warning, results } = JSON.parse(stdout)
+    assert.match(
+      warning,
+      /publicKey, secretKey\. To encrypt, set keys on each node, and pass serverKey to connect/,
+    )
+    assert.deepEqual(results, [
+      { hasArrived: true, isReadable: true, acceptsAnyPeer: true },
+      { hasArrived: true, isReadable: false, acceptsAnyPeer: false },
+    ])
   })
 
   it('encrypts its connections with CURVE if keys is set', async () => {

@@ -87,6 +87,33 @@ describe('a gossip network', () => {
     )
   })
 
+  it('agrees on another key, but not on one that has reached the highest version', async () => {
+    const [hub, service] = [network.add(), network.add()]
+    const endpoint = await hub.gossip.bind(ANY_PORT)
+    using ahead = new Dealer({ linger: 0 })
+    ahead.connect(endpoint)
+    await ahead.send(Buffer.from('aaa00101637a6d71', 'hex'))
+    await ahead.send(Buffer.from('aaa00201016b000000016100000000637a6d71001fffffffffffff', 'hex'))
+    await untilAllHave([hub], 'k', 'a')
+    const warnings = await collectWarnings(() => {
+      hub.gossip.publish('k', 'old')
+      return once(process, 'warning')
+    })
+    assert.match(warnings.join(), /Check the nodes' clocks, and use another key$/)
+
+    // From here on, all nodes have correct clocks
+    ahead.close()
+    hub.gossip.publish('another', 'old')
+    service.gossip.connect(endpoint)
+    for (const key of ['k', 'another']) {
+      await untilAllHave([service], key, 'old')
+      service.gossip.publish(key, 'new')
+    }
+    await network.flush(service, hub)
+    assert.deepEqual([hub.values.get('k'), service.values.get('k')], ['old', 'new'])
+    assert.deepEqual([hub.values.get('another'), service.values.get('another')], ['new', 'new'])
+  })
+
   for (let index = 0; index < SCRIPT_COUNT; index++)
     it(`ends with the latest values and no traffic after random changes and failures, script ${index}`, async function () {
       this.timeout(180_000)

@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { C, Dealer, type Pointer } from '../../src/index.ts'
 import { mapChunks } from '../helpers/forwarder.ts'
 import { until } from '../helpers/until.ts'
+import { collectWarnings } from '../helpers/warnings.ts'
 import { GossipNetwork, historyOf, untilAllHave } from './gossip-nodes.ts'
 
 const ANY_PORT = 'tcp://127.0.0.1:0'
@@ -134,5 +135,77 @@ describe("a gossip network with CZMQ's nodes", () => {
       process.removeAllListeners('warning')
       for (const each of listeners) process.on('warning', each)
     }
+  })
+
+  describe('if one of two C nodes changes a key quickly', () => {
+    const VALUES = ['1', '2', '3', '4', '5', '6']
+
+    /** Starts a C node that keeps a client that is silent for over a second, as on a busy machine. */
+    function startPatient(): ReturnType<typeof start> {
+      const [actor, endpoint] = start()
+      C.zstr_sendx(actor, 'SET', 'server/timeout', '600000', null)
+      return [actor, endpoint]
+    }
+
+    /** Reads a C node's updates until it has this key. Returns the values that `k` had until then. */
+    async function readUntil(actor: Pointer<'zactor_t'>, key: string): Promise<unknown[]> {
+      const values: unknown[] = []
+      await until(() => {
+        while (C.zstr_recv_nowait(actor) === 'DELIVER') {
+          const name = C.zstr_recv(actor)
+          const value = C.zstr_recv(actor)
+          if (name === key) return true
+          if (name === 'k') values.push(value)
+        }
+        return false
+      })
+      return values
+    }
+
+    /** Connects a second C node to `endpoint`, and publishes all values at the first before an echo can return. */
+    async function change(first: Pointer<'zactor_t'>, endpoint: string): Promise<Pointer<'zactor_t'>> {
+      const [second] = startPatient()
+      const [link, address] = await network.forward(endpoint)
+      let pause: Promise<unknown> = Promise.resolve()
+      link.through = (direction) =>
+        direction === 'toBackend' ? mapChunks((chunk) => pause.then(() => chunk)) : undefined
+      C.zstr_sendx(second, 'CONNECT', address, null)
+      C.zstr_sendx(second, 'PUBLISH', 'connected', '', null)
+      await readUntil(first, 'connected')
+
+      for (const value of VALUES) C.zstr_sendx(first, 'PUBLISH', 'k', value, null)
+      C.zstr_sendx(first, 'PUBLISH', 'published', '', null)
+      pause = readUntil(first, 'published')
+      await pause
+      return second
+    }
+
+    it('warns if they are connected to each other, even without a cycle', async () => {
+      const [first, endpoint] = startPatient()
+      const node = network.add()
+      node.gossip.connect(endpoint)
+      node.gossip.publish('listening', '')
+      await readUntil(first, 'listening')
+      const warnings = await collectWarnings(() =>
+        Promise.all([once(process, 'warning'), change(first, endpoint)]),
+      )
+      assert.match(warnings.join(), /"k" keeps flipping.* without a cycle, and not to each other$/)
+    })
+
+    it('delivers each value once, if both are connected only to a Gossip', async () => {
+      const [first] = startPatient()
+      const node = network.add()
+      const endpoint = await node.gossip.bind(ANY_PORT)
+      C.zstr_sendx(first, 'CONNECT', endpoint, null)
+      const second = await change(first, endpoint)
+      assert.deepEqual(await readUntil(second, 'published'), VALUES)
+
+      // Each marker follows the echoes of its sender, so a returning value would arrive before it
+      C.zstr_sendx(second, 'PUBLISH', 'echoed', '', null)
+      assert.deepEqual(await readUntil(first, 'echoed'), [])
+      C.zstr_sendx(first, 'PUBLISH', 'done', '', null)
+      assert.deepEqual(await readUntil(second, 'done'), [])
+      assert.deepEqual(historyOf(node, 'k'), VALUES)
+    })
   })
 })

@@ -14,6 +14,7 @@ import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { itOnLinux } from '../../../../test/helpers/linux.ts'
 import { skipWithout } from '../../../../test/helpers/skip.ts'
 import { until } from '../../../../test/helpers/until.ts'
+import { collectWarnings } from '../../../../test/helpers/warnings.ts'
 import {
   Context,
   EtcdStore,
@@ -307,6 +308,28 @@ describe('JournalStore', function () {
 describeEtcd('EtcdStore', function (etcd) {
   this.timeout(180_000)
   describe('as a Store', () => defineStoreTests(() => etcd().fresh()))
+
+  it('keeps two sets of names apart with the option that the warning of an unknown one lists', async () => {
+    /** Resolves to whether a store under `/test/b/` sees the name of a store under `/test/a/`. */
+    async function sharesNames(option: string): Promise<boolean> {
+      const open = (prefix: string): Promise<EtcdStore> =>
+        EtcdStore.open({ endpoints: etcd().endpoint, timeout: 60_000, [option]: prefix })
+      const one = await open('/test/a/')
+      await one.put(record('a'))
+      await one.close()
+      const other = await open('/test/b/')
+      const isShared = other.get('a') !== undefined
+      await other.close()
+      return isShared
+    }
+
+    const [warning] = await collectWarnings(async () => assert.equal(await sharesNames('namespace'), true))
+    assert.match(
+      warning?.message ?? '',
+      /no option 'namespace'\. Use only these: endpoints, prefix, timeout$/,
+    )
+    assert.equal(await sharesNames('prefix'), false)
+  })
 
   it('gives a name to exactly one of several nameservers that compete for it', async () => {
     const stores = [await etcd().fresh(), await etcd().open(), await etcd().open()]

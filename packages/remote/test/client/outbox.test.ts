@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { setImmediate } from 'node:timers/promises'
+import { setImmediate, setTimeout } from 'node:timers/promises'
 import { Forwarder } from '../../../../test/helpers/forwarder.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import {
@@ -7,10 +7,12 @@ import {
   batch,
   type ContextOptions,
   call,
+  type DaemonOptions,
   expose,
   invoke,
   oneway,
   ping,
+  type Remote,
 } from '../../src/index.ts'
 import { freeAddress } from '../helpers/address.ts'
 import { deferred, useFixtures } from '../helpers/fixtures.ts'
@@ -27,8 +29,9 @@ describe('a one-way call that cannot be delivered', () => {
   const { also, context, daemon } = useFixtures()
   const warnings = recordDeliveryWarnings()
 
-  async function serve() {
-    const [service, gate] = [await daemon(), deferred()]
+  async function serve(options: Partial<DaemonOptions> = {}) {
+    const service = await daemon(options)
+    const gate = deferred()
     const notes: unknown[] = []
     const note = (value: unknown): void => void notes.push(value)
     service.provide('test.notes', {
@@ -93,6 +96,54 @@ describe('a one-way call that cannot be delivered', () => {
     oneway(call(proxy, { timeout: 60_000 })).note(1)
     await com.close()
     await assertOneWarning(/^A context was closed, .* not confirmed within 20 ms$/)
+  })
+
+  it('is lost although it is awaited; without oneway(), it rejects, and can be repeated', async () => {
+    const address = await freeAddress()
+    const proxy = context({ connectTimeout: 20 }).connect<Notes>(address, 'test.notes')
+    await Promise.resolve(oneway(proxy).note('one-way'))
+    await assertOneWarning(/^A one-way call may not have arrived/)
+    await assert.rejects(async () => proxy.note('two-way'), { name: 'ServiceNotAvailable' })
+
+    const { notes } = await serve({ address })
+    await context().connect<Notes>(address, 'test.notes').note('two-way')
+    assert.deepEqual(notes, ['two-way'])
+  })
+
+  describe('before its context closes, because its service starts late', () => {
+    /** Sends a note and closes the context. Starts the service only later, and resolves to its notes. */
+    async function sendEarly(
+      options: ContextOptions,
+      send: (proxy: Remote<Notes>) => unknown,
+    ): Promise<unknown[]> {
+      const address = await freeAddress()
+      const com = context(options)
+      const closed = Promise.resolve(send(com.connect<Notes>(address, 'test.notes'))).then(() => com.close())
+      // The service is later than a limit of 20 ms
+      await setTimeout(50)
+      const { notes } = await serve({ address })
+      await closed
+      return notes
+    }
+
+    const sendOneWay = (proxy: Remote<Notes>): void => oneway(call(proxy, { timeout: 60_000 })).note(1)
+
+    it('is given up if only timeout is raised', async () => {
+      const com = context({ timeout: 600_000, connectTimeout: 20 })
+      sendOneWay(com.connect<Notes>(await freeAddress(), 'test.notes'))
+      await com.close()
+      await assertOneWarning(/^A context was closed, .*: "ServiceNotAvailable/)
+    })
+
+    it('arrives if timeout and connectTimeout are raised', async () => {
+      const notes = await sendEarly({ timeout: 60_000, connectTimeout: 60_000 }, sendOneWay)
+      assert.deepEqual([notes, warnings], [[1], []])
+    })
+
+    it('arrives if it is made without oneway(), and awaited', async () => {
+      const notes = await sendEarly({ timeout: 20 }, (proxy) => call(proxy, { timeout: 60_000 }).note(1))
+      assert.deepEqual([notes, warnings], [[1], []])
+    })
   })
 
   it('makes batch() reject, and causes no warning, if the call is part of a batch', async () => {

@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict'
+import { appendFileSync, mkdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { collectWarnings } from '../../../../test/helpers/warnings.ts'
 import { type CallLogEntry, callLog, invoke, ping, type Remote } from '../../src/index.ts'
@@ -95,5 +98,36 @@ describe('callLog, when its function rejects', () => {
       advance(1)
       assert.equal(await countWarnings(), 2)
     })
+  })
+})
+
+describe('callLog, when its function cannot write to a file', () => {
+  const { daemon: start, context } = useFixtures()
+  const folder = freshFolder()
+  const path = (): string => join(folder(), 'logs', 'calls')
+  const append = (entry: CallLogEntry): void => appendFileSync(path(), `${entry.method}\n`)
+
+  async function serve(log: (entry: CallLogEntry) => unknown, price = () => 42): Promise<Remote<Stock>> {
+    const daemon = await start()
+    daemon.use(callLog(log))
+    daemon.provide('com.foo.stock', { price })
+    return context().connect<Stock>(daemon.address, 'com.foo.stock')
+  }
+
+  it('fails a call whose method has run, without a warning, if the function is synchronous', async () => {
+    let runCount = 0
+    const proxy = await serve(append, () => ++runCount)
+    const warnings = await collectWarnings(() => assert.rejects(async () => proxy.price({}), /ENOENT/))
+    assert.deepEqual({ runCount, warnings }, { runCount: 1, warnings: [] })
+  })
+
+  it('only warns if the function is async, and logs again when the cause is fixed', async () => {
+    const proxy = await serve(async (entry) => append(entry))
+    const [warning] = await collectWarnings(async () => assert.equal(await proxy.price({}), 42))
+    assert.equal(warning?.code, 'CZMQ_REMOTE_LOG_FAILED')
+
+    mkdirSync(join(folder(), 'logs'))
+    assert.equal(await proxy.price({}), 42)
+    assert.equal(readFileSync(path(), 'utf8'), 'price\n')
   })
 })

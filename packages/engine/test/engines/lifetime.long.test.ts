@@ -1,7 +1,7 @@
 import { deepEqual, equal, match, notEqual, ok, rejects } from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { on } from 'node:events'
-import { readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -69,6 +69,16 @@ const COUNT_POLLS_CODE = {
   node: `polls = []; require('node:async_hooks').createHook({ init: (_, type) => type === 'Immediate' && polls.push(0) }).enable()`,
   python: `from czmq_engine import spinning\npolls = []\nspinning.select = lambda *args, select=spinning.select: polls.append(0) or select(*args)`,
 }
+
+/** A task that writes the file `path` in an asyncio task, and then runs `lastLine`. */
+const createWritingTask = (lastLine: string) => `
+import asyncio, pathlib
+async def write(path):
+    await asyncio.sleep(0.3)
+    pathlib.Path(path).touch()
+async def save(path):
+    writing = asyncio.create_task(write(path))
+    ${lastLine}`
 
 async function failIfExists(path: string): Promise<void> {
   if ((await import('node:fs')).existsSync(path)) throw new Error('no model')
@@ -172,7 +182,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
   const program = (code: string) =>
     promisify(execFile)(
       process.execPath,
-      ['--input-type=module', `--eval=import { Engines } from '@czmq/engine'\n${code}`],
+      ['--input-type=module', `--eval=import { Engines, python } from '@czmq/engine'\n${code}`],
       {
         cwd: import.meta.dirname,
         env: { ...process.env, PYTHONUNBUFFERED: '' },
@@ -197,6 +207,21 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
       ['row', 'row', 'row'],
     )
     equal(stdout.match(/\| bye\n/g)?.length, 3, stdout)
+  })
+
+  it('finishes the asyncio task that it has warned of, once the task awaits it', async () => {
+    const path = join(folder(), 'written')
+    const saveAndClose = (lastLine: string) =>
+      program(`
+        const engines = await Engines.start({ language: 'python', count: 1, output: 'ignore' })
+        await engines.run(python(${JSON.stringify(createWritingTask(lastLine))}), ${JSON.stringify(path)})
+        await engines.close()`)
+
+    match((await saveAndClose('return')).stderr, /CZMQ_ENGINE_SUSPENDED_TASKS.*Await them/)
+    equal(existsSync(path), false)
+
+    equal((await saveAndClose('await writing')).stderr, '')
+    equal(existsSync(path), true)
   })
 
   it("blocks an engine that prints while the program's stdout is backed up", async () => {
@@ -238,9 +263,19 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
     const engines = await local({ count: 2, setup: [failIfExists, path] })
     writeFileSync(path, '')
     const warning = nextWarning(/given up/)
-    await rejects((engines.at(0) as Engine).restart(), /no model/)
+    const dropped = engines.at(0) as Engine
+    await rejects(dropped.restart(), /no model/)
     match(await warning, /^The setup of node-\d+ failed: no model/)
     deepEqual(await engines.map((n: number) => n, [1, 2]).toArray(), [1, 2])
+
+    // Fixing the error does not bring the engine back
+    rmSync(path)
+    await until(() => engines.length === 1)
+    await rejects(dropped.restart())
+
+    match(await warning, /Fix the error, then start a new engine, and pass it to engines\.add$/)
+    engines.add(await local({ setup: [failIfExists, path] }))
+    deepEqual(await Promise.all([...engines].map((engine) => engine.run(() => factor))), [7, 7])
   })
 
   it('warns if setup fails on a new host, and uses the host once setup succeeds', async () => {

@@ -3,6 +3,8 @@ import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { freePort } from '../../../../test/helpers/port.ts'
+import { collectWarnings } from '../../../../test/helpers/warnings.ts'
 import { type Engine, EngineDied, Engines, python, Table } from '../../src/index.ts'
 import { waitForExit } from '../exit.ts'
 import { collect } from '../items.ts'
@@ -152,6 +154,26 @@ describeWith(missingPrerequisite ?? 'sshd', missingPrerequisite === null, 'Engin
     const client = Number(readFileSync(pidFile, 'utf8'))
     process.kill(client, 'SIGSTOP')
     await waitForExit(pid).finally(() => process.kill(client, 'SIGCONT'))
+  })
+
+  it('connects to an ignored ssh.port once it is passed in args, as advised', async () => {
+    const port = await freePort('tcp')
+    // Keywords are case-insensitive, so the server listens on this port, too
+    await using twoPorts = await new SshServer().start({ port })
+    const getPort = python<() => number>('lambda: int(__import__("os").environ["SSH_CONNECTION"].split()[3])')
+    const findUsedPort = async (ssh: object) => {
+      await using engines = await Engines.ssh(['p1'], { count: 1, language: 'python', ssh })
+      return await engines.run(getPort)
+    }
+
+    const [warning] = await collectWarnings(async () => {
+      notEqual(await findUsedPort({ ...twoPorts.ssh, port }), port)
+    })
+    equal(warning?.code, 'CZMQ_ENGINE_IGNORED_OPTIONS')
+
+    const example = /such as \{ args: (\[.*\]) \}$/.exec(warning.message)?.[1] ?? '[]'
+    const args: string[] = JSON.parse(example.replaceAll("'", '"').replace('2222', String(port)))
+    equal(await findUsedPort({ args: [...twoPorts.ssh.args, ...args] }), port)
   })
 
   it('does not keep the program alive, and stops the remote engines when the program exits or is killed', async () => {

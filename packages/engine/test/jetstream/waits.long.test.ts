@@ -62,6 +62,12 @@ describeNats('a JetStreamQueue whose server does not serve it', function (nats) 
       await until(() => countWarnings(options.name) === 2 && countWarnings(idleOptions.name) === 1)
       equal(await Promise.race([read, submitted, Promise.resolve('waiting')]), 'waiting')
 
+      // A higher maxBytes does not help
+      await using _raised = await JetStreamQueue.open({ ...idleOptions, maxBytes: 1_000_000 })
+      await manage(async ({ streams }) =>
+        equal((await streams.info(`czmq-${idleOptions.name}-tasks`)).config.max_bytes, 100_000),
+      )
+
       await manage(async ({ streams }) => {
         await streams.update(`czmq-${options.name}-results`, { max_bytes: 1_000_000 })
         await streams.update(`czmq-${idleOptions.name}-tasks`, { max_bytes: 1_000_000 })

@@ -3,16 +3,15 @@
 // 4771).
 
 import type { StreamInfo } from '@nats-io/jetstream'
+import { isOlder } from './server-version.ts'
 
 /** The first version of nats-server without this bug, according to its release notes (pull request 4772). */
 export const FIXED_VERSION = '2.10.5'
 /** How long the stream's measured size is trusted. The time is short because other programs write too. */
 const MAX_AGE_MS = 100
 
-export function dropsOldMessages(version: string = FIXED_VERSION): boolean {
-  const toNumber = (text: string) =>
-    text.split('.', 3).reduce((sum, part) => 1000 * sum + Number.parseInt(part, 10), 0)
-  return toNumber(version) < toNumber(FIXED_VERSION)
+export function dropsOldMessages(version: string | undefined): boolean {
+  return isOlder(version, FIXED_VERSION)
 }
 
 export class TaskRoom {

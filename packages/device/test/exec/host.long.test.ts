@@ -7,6 +7,7 @@ import { SEED } from '../../../../test/helpers/random.ts'
 import { quoteForShell as quote } from '../../src/common/text.ts'
 import { type Device, device, type ExecOptions, type Place, secret } from '../../src/index.ts'
 import { describeWithHost, PASSWORD } from '../bed/linux-host.ts'
+import { listCodeInParagraph } from '../bed/manual.ts'
 import { captureWarnings } from '../bed/warnings.ts'
 import { untilExists } from '../endings/matrix.ts'
 import { type Job, jobs } from './jobs.ts'
@@ -14,6 +15,10 @@ import { type Job, jobs } from './jobs.ts'
 const WAYS = ['openssh', 'ssh2', 'jump'] as const
 type Way = (typeof WAYS)[number]
 const RESET = String.raw`find . -mindepth 1 -delete; mkdir app; echo port=80 >app/app.conf; printf 'a=1\r\nb=2\r\n' >app/dos.ini; echo é日🙂 >'app/grüße 1.txt'`
+/** Prints once its folder has the file `go`. */
+const LATE_JOB = `#!/bin/sh
+until [ -e go ]; do sleep 0.05; done
+echo late output; echo late error >&2; touch done\n`
 
 describeWithHost('exec() on a host', (server) => {
   const devices = new Map<string, Device>()
@@ -226,6 +231,33 @@ describeWithHost('exec() on a host', (server) => {
       await Promise.all([untilExists(file), host.close()])
       await host.exec(`kill ${readFileSync(file)}`)
       equal(warnings.length, warningCount)
+    })
+
+  for (const [shell, user] of Object.entries({ bash: 'ada', zsh: 'zsh', fish: 'fish', tcsh: 'tcsh' }))
+    it(`keeps a job's later output with the remedy of CZMQ_DEVICE_OPEN_OUTPUT in ${shell}`, async () => {
+      const cwd = `${server.homeOf(user)}/jobs`
+      const options = { cwd, env: { PATH: `${cwd}/app:/usr/bin:/bin` } }
+      const openHost = () => device(server.placeOf(user), { connectTimeout: 60_000, timeout: 60_000 })
+      await using first = openHost()
+      await first.exec('mkdir -p jobs/app')
+      for (const name of ['program', 'server']) writeFileSync(`${cwd}/app/${name}`, LATE_JOB, { mode: 0o755 })
+
+      const [warning = ''] = await captureWarnings(() => first.exec('sleep 60 &'))
+      const [, fromWarning = ''] = /Redirect the whole job, as in (.+)/.exec(warning) ?? []
+      const [fromPage = ''] = listCodeInParagraph('exec.md', 'Redirect the whole job')
+
+      for (const command of [fromWarning, fromPage]) {
+        for (const name of ['log', 'app/go', 'app/done']) rmSync(`${cwd}/${name}`, { force: true })
+        await using host = openHost()
+        deepEqual(
+          await captureWarnings(async () => equal((await host.exec(command, options)).stderr, '')),
+          [],
+        )
+        await host.close()
+        writeFileSync(`${cwd}/app/go`, '')
+        await untilExists(`${cwd}/app/done`)
+        equal(readFileSync(`${cwd}/log`, 'utf8'), 'late output\nlate error\n')
+      }
     })
 
   for (const way of ['openssh', 'ssh2'] as const) {

@@ -137,7 +137,7 @@ async function serve(
   writeFileSync(`${folder}/passwd`, `${USER}:*:${ID}:${ID}::${folder}/home:/bin/sh\n`)
   writeFileSync(`${folder}/group`, `${USER}:*:${ID}:\n`)
   // The server keeps only the capability for chroot, which ProFTPD needs
-  const setup = `for each in passwd group; do mount --bind $each /etc/$each; done
+  const setup = `umask 22; for each in passwd group; do mount --bind $each /etc/$each; done
     exec unshare --map-user=${ID} --map-group=${ID} --keep-caps setpriv --ambient-caps -all,+sys_chroot "$@"`
   const child = spawn('unshare', ['-rm', 'sh', '-ec', setup, 'sh', ...command], {
     cwd: folder,

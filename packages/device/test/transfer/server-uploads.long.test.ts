@@ -1,10 +1,10 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
-import { statSync } from 'node:fs'
+import { chmodSync, statSync } from 'node:fs'
 import { collectWarnings } from '../../../../test/helpers/warnings.ts'
 import type { Device, TransferOptions } from '../../src/index.ts'
 import { ROUTES } from '../bed/routes.ts'
 import { describeWithSftp, proftpd, rclone, type SftpBed, subsystem } from '../bed/sftp-servers.ts'
-import { checkServer, fillFolder, readTree, upload } from '../bed/trees.ts'
+import { checkServer, fillFolder, observe, readTree, upload } from '../bed/trees.ts'
 
 const recursive = true
 
@@ -120,5 +120,25 @@ describeWithSftp(rclone(), 'the upload of a folder to rclone', (bed) => {
     deepEqual((await upload(bed, bed.open('ssh2'), scripts, { inPlace: true })).codes, [])
     checkServer(bed, { a: 'new', b: 'new' })
     equal(statSync(`${bed.home}/app/a`).mode & 0o777, 0o600)
+  })
+
+  it('leaves all files private after the remedy of CZMQ_DEVICE_OWNER_UNKNOWN', async () => {
+    const host = bed.open('ssh2')
+    const replaced = ['app/a', 'app/b']
+    const readModes = () => replaced.map((file) => statSync(`${bed.home}/${file}`).mode & 0o777)
+    const uploadInPlace = () => observe(() => host.upload(bed.local, 'app', { recursive, inPlace: true }))
+    await upload(bed, host, scripts, { inPlace: true })
+    const warning = String(await collectWarnings(() => host.upload(bed.local, 'app', { recursive })))
+    await uploadInPlace()
+    deepEqual(readModes(), [0o644, 0o644], 'inPlace alone restores nothing')
+
+    const named = replaced.filter((file) => warning.includes(`"${file}"`))
+    const toRestore = warning.includes('restore them for all replaced files') ? replaced : named
+    for (const file of toRestore) chmodSync(`${bed.home}/${file}`, 0o600)
+    match(warning, /and set inPlace: true/)
+    fillFolder(bed.local, 'printf newer | tee a b')
+    deepEqual((await uploadInPlace()).codes, [])
+    checkServer(bed, { a: 'newer', b: 'newer' })
+    deepEqual(readModes(), [0o600, 0o600])
   })
 })

@@ -3,6 +3,7 @@ import { chmodSync, closeSync, openSync, readFileSync, statSync, writeFileSync }
 import { join } from 'node:path'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { whileClosesFail } from '../../../../test/helpers/failing-close.ts'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { isLinux } from '../../../../test/helpers/linux.ts'
 import { collectWarnings } from '../../../../test/helpers/warnings.ts'
 import { type Device, device, type Place, secret } from '../../src/index.ts'
@@ -305,5 +306,20 @@ describeWith('FRRouting', HAS_FRR, 'a transcript of a router', () => {
       each.replaceAll('zebrapw', '<enable>').replaceAll('zebra', '<password>'),
     )
     deepEqual(await work(createDevice({ url: `replay://${file}`, driver: 'frr' })), hidden)
+  })
+})
+
+describe('a replay', () => {
+  const folder = freshFolder()
+
+  // busybox and fish 4 send such sequences after each prompt
+  it('recognises a prompt whether or not its escape sequences had arrived before the next command', async () => {
+    const file = join(folder(), 'transcript')
+    const login = ['< r1#\\e[6n', '>', '<', '< r1#\\e[6n']
+    const withoutSequence = ['> one', '< one', '< 1', '< r1#']
+    const withLateSequence = ['> two', '< \\e[6ntwo', '< 2', '< r1#\\e[6n']
+    writeFileSync(file, [...login, ...withoutSequence, ...withLateSequence].join('\n'))
+    await using host = device(`replay://${file}`)
+    deepEqual([await host('two'), await host('one'), await host('one')], ['2', '1', '1'])
   })
 })

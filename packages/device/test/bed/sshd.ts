@@ -1,4 +1,4 @@
-import { type ChildProcess, execFileSync } from 'node:child_process'
+import { type ChildProcess, execFileSync, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -15,6 +15,9 @@ import { hasProgram } from './programs.ts'
  */
 export const HAS_SSHD: boolean =
   canSpawnSshd() && ['ssh', 'ssh-keygen', 'ssh-agent', 'ssh-add', 'script'].every(hasProgram)
+
+/** Since OpenSSH 9.8, sshd refuses an address after a few connections that have not logged in. */
+const NO_PENALTIES = 'PerSourcePenalties no'
 
 /** An sshd on 127.0.0.1 that accepts one key for the account `SSHD_USER`. */
 export interface Sshd {
@@ -58,6 +61,7 @@ export async function startSshd(
       'PrintLastLog no',
       'PrintMotd no',
       'MaxStartups 500',
+      ...(knowsOption(NO_PENALTIES) ? [NO_PENALTIES] : []),
       ...lines,
     ],
   ]
@@ -78,6 +82,11 @@ export async function startSshd(
       folder.remove()
     },
   }
+}
+
+function knowsOption(option: string): boolean {
+  const { stderr } = spawnSync('/usr/sbin/sshd', ['-t', '-f', '/dev/null', '-o', option])
+  return !stderr.includes('Bad configuration option')
 }
 
 function makeKey(file: string): void {

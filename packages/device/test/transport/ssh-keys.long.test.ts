@@ -1,5 +1,5 @@
 import { doesNotMatch, equal, fail, match, ok } from 'node:assert/strict'
-import { execFileSync, spawnSync } from 'node:child_process'
+import { execFileSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
@@ -29,16 +29,7 @@ describeWith('sshd', HAS_SSHD, 'the key of a login', () => {
   let server: Sshd
   let good: string
   before(async () => {
-    // Since OpenSSH 9.8, sshd refuses an address after a few failed logins
-    const option = 'PerSourcePenalties no'
-    const isUnknown = spawnSync('/usr/sbin/sshd', ['-t', '-f', '/dev/null', '-o', option]).stderr.includes(
-      'Bad configuration option',
-    )
-    server = await startSshd([
-      ...(isUnknown ? [] : [option]),
-      'KbdInteractiveAuthentication no',
-      'PasswordAuthentication no',
-    ])
+    server = await startSshd(['KbdInteractiveAuthentication no', 'PasswordAuthentication no'])
     good = readFileSync(`${server.place.identity}`, 'utf8')
     mkdirSync(dirname(long), { recursive: true })
     for (const each of [long, `${long}.locked`]) copyFileSync(`${server.place.identity}`, each)

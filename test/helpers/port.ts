@@ -2,8 +2,8 @@ import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 
-/** Ports below the ephemeral range of every system, and below CZMQ's dynamic range. */
-const PORT_RANGE = { first: 10_000, last: 32_767 }
+/** Ports below CZMQ's dynamic range and every system's ephemeral range. They are above 10080, which `fetch` refuses. */
+const PORT_RANGE = { first: 10_081, last: 32_767 }
 
 /**
  * Returns a free local port, for a program that needs one before it listens. To reserve the number, this

@@ -61,6 +61,8 @@ export class BatchWriter {
   #wasIncomplete = false
   /** Resolves once this run has removed the item count of the batch, because it adds items. */
   #growth: Promise<void> | null = null
+  /** Resolves when the failed tasks so far have been deleted from all replicas; null if there were none. */
+  #removals: Promise<void> | null = null
   #lastCleanup: Promise<void> = Promise.resolve()
 
   constructor(options: WriterOptions) {
@@ -128,6 +130,10 @@ export class BatchWriter {
     if (record?.state === 'value') return record
     if (!this.isRegistered) await this.#register(signal)
 
+    if (record?.state === 'failed') this.#removeFailedTask(task, record.task, signal)
+    // Later items wait, too. Otherwise they would overtake the failed item, whose result an ordered map needs first
+    if (this.#removals !== null) await this.#removals
+
     let wait: Wait | undefined
     try {
       for (let known: TaskRecord | null = record; ; known = await store.readRecord(task, signal)) {
@@ -153,6 +159,14 @@ export class BatchWriter {
     } finally {
       wait?.end('abandoned')
     }
+  }
+
+  #removeFailedTask(task: NewTask, seq: number, signal: AbortSignal): void {
+    const { store, taskWriter } = this.#options
+    if (!store.streams.mayKeepFinishedTasks) return
+    // Ignore errors: if the server is failing, the write of the new task reports it
+    const removal = taskWriter.removeFromReplicas(task, seq, signal)
+    this.#removals = Promise.allSettled([this.#removals, removal]).then(() => {})
   }
 
   /**

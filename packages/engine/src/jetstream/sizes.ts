@@ -63,7 +63,7 @@ export class BatchSizes {
           )
             throw error
           process.emitWarning(
-            `The stream ${name} could not be created (${error.message}), so results(id) cannot find a batch that was submitted longer ago than the keep option. Let the NATS account create that stream, and open the queue again`,
+            `The stream ${name} could not be created (${error.message}), so results(id) cannot find a batch that was submitted longer ago than the keep option. For later batches, let the NATS account create that stream, and open the queue again`,
             { code: 'CZMQ_ENGINE_QUEUE_SIZES' },
           )
           return false

@@ -273,7 +273,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
     await until(() => engines.length === 1)
     await rejects(dropped.restart())
 
-    match(await warning, /Fix the error, then start a new engine, and pass it to engines\.add$/)
+    match(await warning, /Fix the error, then call engines\.add\(await Engines\.start\(…\)\)$/)
     engines.add(await local({ setup: [failIfExists, path] }))
     deepEqual(await Promise.all([...engines].map((engine) => engine.run(() => factor))), [7, 7])
   })

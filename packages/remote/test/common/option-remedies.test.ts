@@ -92,6 +92,18 @@ describe('the remedy in the warning of a wrong option', () => {
       await assert.rejects(invoke(await serveTill({ schema: { args: [positive] } }), 'pay', [-1]), BadRequest)
     })
 
+  it('rejects an invalid result if its schema was outside the option schema', async () => {
+    const serveTill = (options: object) => serve({ total: () => -1 }, { methods: { total: options } })
+    const warning = await provoke(async () =>
+      assert.equal(await invoke(await serveTill({ result: positive }), 'total'), -1),
+    )
+    assert.match(warning, /as in schema: \{ result \}/)
+    await assert.rejects(
+      invoke(await serveTill({ schema: { result: positive } }), 'total'),
+      /must be positive/,
+    )
+  })
+
   it('requires a token for a class with a misspelt option of @provides', async () => {
     const serveStore = (key: string): Promise<object> => {
       @provides(NAME, { [key]: 'required' })

@@ -1,7 +1,6 @@
 // Describes the state of the cluster test's queue, for the error of a wait that has timed out.
 
 import { jetstreamManager } from '@nats-io/jetstream'
-import { connect } from '@nats-io/transport-node'
 import { QueueNames } from '../../src/jetstream/names.ts'
 import { unpackRecord } from '../../src/jetstream/payload.ts'
 import type { Cluster, StreamDetail } from './cluster.ts'
@@ -20,7 +19,7 @@ export async function describeItem(cluster: Cluster, index: number): Promise<str
 }
 
 async function describeMessages(cluster: Cluster, index: number): Promise<string> {
-  await using nats = await connect({ servers: cluster.servers.map(({ address }) => address), timeout: 5000 })
+  await using nats = await cluster.connect()
   const { streams } = await jetstreamManager(nats, { checkAPI: false })
   const task = await streams.getMessage(NAMES.taskStream, { last_by_subj: NAMES.taskSubject(BATCH, index) })
   const stored = await streams.getMessage(NAMES.resultStream, {

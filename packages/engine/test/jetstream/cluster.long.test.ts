@@ -1,7 +1,7 @@
 // Runs a batch on a cluster of three servers, while servers, workers and the producer are restarted, killed and
 // paused. Each fault occurs once, in a random order. For a longer run, set QUEUE_FAULT_ROUNDS and SEED.
 
-import { deepEqual, equal, match } from 'node:assert/strict'
+import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { jetstreamManager } from '@nats-io/jetstream'
@@ -13,7 +13,7 @@ import { type Program, useMachines } from '../hosts/machines.ts'
 import { range } from '../items.ts'
 import { Cluster } from './cluster.ts'
 import { describeItem } from './cluster-report.ts'
-import { describeWithNats, type Nats } from './nats.ts'
+import { describeWithNats, isServerOlder, type Nats } from './nats.ts'
 
 const ROUNDS = Number(process.env.QUEUE_FAULT_ROUNDS ?? 1)
 const TARGETS = ['server', 'worker', 'producer'] as const
@@ -34,6 +34,8 @@ class Deployment {
   readonly #cluster: Cluster
   readonly #random: Random
   readonly #launch: (role: string, ...args: string[]) => Program
+  /** For each reader, the number of its warnings whose remedy has been followed. */
+  readonly #remedyCounts = new Map<Program, number>()
 
   constructor(cluster: Cluster, random: Random, launch: (role: string, ...args: string[]) => Program) {
     this.#cluster = cluster
@@ -65,13 +67,29 @@ class Deployment {
 
   /** Waits for a condition. A failure names the step, and describes the item that `reader` waits for. */
   async #until(step: string, condition: () => boolean, reader = this.#producer): Promise<void> {
+    const check = () => this.#followRemedy(reader).then(condition)
     try {
-      await until(condition, { timeout: STEP_TIMEOUT_MS, interval: 50, description: step })
+      await until(check, { timeout: STEP_TIMEOUT_MS, interval: 50, description: step })
     } catch (error) {
       const state = await describeItem(this.#cluster, readLines(reader).length)
       const warnings = [reader, ...this.#workers].map(({ err }) => err).join('')
       throw new Error(`${(error as Error).message}\n${state}\n${warnings}`)
     }
+  }
+
+  /**
+   * Deletes the task stream if the reader has warned of an undelivered task, as "Clusters" in the manual advises.
+   * Only an old server may need that. No client can keep its replicas from differing.
+   */
+  async #followRemedy(reader: Program): Promise<void> {
+    const count = reader.err.match(/is waiting: .* does not deliver it/g)?.length ?? 0
+    if (count === (this.#remedyCounts.get(reader) ?? 0)) return
+    this.#remedyCounts.set(reader, count)
+    ok(isServerOlder('2.10.27'), 'The server does not deliver a stored task')
+
+    await using nats = await this.#cluster.connect()
+    const { streams } = await jetstreamManager(nats, { timeout: 60_000 })
+    await streams.delete('czmq-chaos-tasks')
   }
 
   /** Waits for a program's exit, and checks its exit code. */

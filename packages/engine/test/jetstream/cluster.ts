@@ -1,4 +1,5 @@
 import type { ClusterInfo, ConsumerInfo, StreamState } from '@nats-io/jetstream'
+import { connect, type NatsConnection } from '@nats-io/transport-node'
 import { freePort } from '../../../../test/helpers/port.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { range } from '../items.ts'
@@ -48,6 +49,11 @@ export class Cluster implements AsyncDisposable {
         interval: 100,
         description: `the health of the server n${index}`,
       })
+  }
+
+  /** Connects to any server that responds. */
+  connect(): Promise<NatsConnection> {
+    return connect({ servers: this.servers.map(({ address }) => address), timeout: 10_000 })
   }
 
   /** Resolves to a server's own copies of the streams, which the API reports only for the leader. */

@@ -28,11 +28,14 @@ done
 rm -rf "$1"`
 
 interface Watchdog {
+  /** Null on Windows, and while the shell could not be started. */
   shell: ChildProcess | null
   folder: string
 }
 
 let watchdog: Watchdog | null = null
+/** The processes to register once the shell has started. */
+const pendingPids = new Set<number>()
 
 function getWatchdog(): Watchdog {
   watchdog ??= startWatchdog()
@@ -41,12 +44,16 @@ function getWatchdog(): Watchdog {
 
 function startWatchdog(): Watchdog {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-engine-'))
-  if (!isWindows) return { shell: startShell(folder), folder }
-  process.once('exit', () => tryRemove(folder))
-  return { shell: null, folder }
+  const shell = isWindows ? null : startShell(folder)
+  if (shell === null)
+    process.once('exit', () => {
+      if (!watchdog?.shell) tryRemove(folder)
+    })
+  return { shell, folder }
 }
 
-function startShell(folder: string): ChildProcess {
+/** Returns null if the shell cannot be started, as at the limit of processes or file descriptors. */
+function startShell(folder: string): ChildProcess | null {
   const shell = spawn('/bin/sh', ['-c', WATCHDOG_SCRIPT, 'czmq-engine-keeper', folder], {
     stdio: ['pipe', 'ignore', 'ignore'],
     // Ctrl-C in a terminal must not reach the watchdog
@@ -57,16 +64,24 @@ function startShell(folder: string): ChildProcess {
   shell.unref()
   // In Bun, this pipe has no `unref`
   ;(shell.stdin as { unref?(): void } | null)?.unref?.()
-  return shell
+  return shell.pid === undefined ? null : shell
 }
 
-/** Registers a process to be killed when this process exits. */
+/** Registers a process to be killed when this process exits. Starts the shell again if that has failed before. */
 export function watchProcess(pid: number): void {
-  getWatchdog().shell?.stdin?.write(`+ ${pid}\n`)
+  const current = getWatchdog()
+  if (isWindows) return
+
+  pendingPids.add(pid)
+  current.shell ??= startShell(current.folder)
+  if (current.shell === null) return
+  for (const each of pendingPids) current.shell.stdin?.write(`+ ${each}\n`)
+  pendingPids.clear()
 }
 
 /** Unregisters a process that has exited. */
 export function unwatchProcess(pid: number): void {
+  pendingPids.delete(pid)
   watchdog?.shell?.stdin?.write(`- ${pid}\n`)
 }
 

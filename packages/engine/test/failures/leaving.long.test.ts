@@ -1,11 +1,14 @@
 import { deepEqual, equal } from 'node:assert/strict'
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
+import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readdirSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
+import { runCode } from '../../../../test/helpers/child.ts'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
+import { itOnLinux } from '../../../../test/helpers/linux.ts'
+import { filterRunning, hasPs } from '../../../../test/helpers/running-processes.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { TYPESCRIPT_FLAGS } from '../hosts/machines.ts'
 import { HAS_PYTHON } from '../started.ts'
@@ -21,8 +24,6 @@ interface StartedProgram {
   lines: AsyncIterator<string>
   exited: Promise<unknown[]>
 }
-
-const hasPs = spawnSync('ps', ['-o', 'pid=,stat=', '-p', String(process.pid)]).status === 0
 
 describeWith('ps', hasPs, 'a program with engines', () => {
   const folder = freshFolder()
@@ -71,16 +72,42 @@ describeWith('ps', hasPs, 'a program with engines', () => {
     deepEqual(await exited, [0, null])
     await assertNothingLeft(pids, folder())
   })
-})
 
-/** Returns the pids that are still running. Zombies are listed by ps too, and are ignored. */
-function filterRunning(pids: readonly number[]): number[] {
-  const { stdout } = spawnSync('ps', ['-o', 'pid=,stat=', '-p', pids.join()], { encoding: 'utf8' })
-  const found = stdout.split('\n').map((line) => line.trim().split(/\s+/))
-  return pids.filter((pid) =>
-    found.some(([number, state = 'Z']) => Number(number) === pid && !/^Z/.test(state)),
-  )
-}
+  describe('whose watchdog could not be started', () => {
+    const run = (code: string) =>
+      runCode(
+        `import { Engines } from '@czmq/engine'
+        import { failSpawns, releaseDescriptors, takeDescriptors } from '$test/helpers/descriptors.ts'
+        ${code}`,
+        { env: { TMPDIR: folder() } },
+      )
+    const failedStart = `
+      takeDescriptors()
+      await Engines.start({ count: 1 }).catch(() => {})
+      releaseDescriptors()`
+
+    for (const [when, failure] of [
+      ['in a start that failed', failedStart],
+      ['until its second engine', "failSpawns('/bin/sh', 2)"],
+    ])
+      itOnLinux(`${when} leaves nothing behind when it is killed`, async () => {
+        const { signal, stdout, stderr } = await run(`${failure}
+          const engines = await Engines.start({ count: 2 })
+          console.log(JSON.stringify([...engines].map(({ info }) => info.pid)))
+          await engines.at(0).run((program) => {
+            process.kill(program, 'SIGKILL')
+            for (;;);
+          }, process.pid)`)
+        deepEqual({ signal, stderr }, { signal: 'SIGKILL', stderr: '' })
+        await assertNothingLeft(JSON.parse(stdout), folder())
+      })
+
+    itOnLinux('leaves no files behind when it exits', async () => {
+      deepEqual(await run(failedStart), { code: 0, signal: null, stdout: '', stderr: '' })
+      deepEqual(readdirSync(folder()), [])
+    })
+  })
+})
 
 async function assertNothingLeft(pids: readonly number[], folder: string): Promise<void> {
   const left = () => [

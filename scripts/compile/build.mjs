@@ -21,6 +21,7 @@ import { WORKSPACE_PACKAGES } from './own-packages.mjs'
 
 const COMMON_INPUTS = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json', 'src']
 
+const COMPILER = 'node_modules/typescript-7/bin/tsc'
 const BUNDLER_FOLDER = 'scripts/compile/bundle'
 const ENTRIES_SCRIPT = 'scripts/compile/entries.mjs'
 
@@ -85,6 +86,11 @@ export function build(machine, only) {
   }
 }
 
+/** @param {Machine} machine */
+export function canRunCompiler(machine) {
+  return run(machine, process.execPath, [COMPILER, '--version']).ok
+}
+
 /** @param {string | undefined} only */
 function selectTargets(only) {
   return TARGETS.filter(({ title }) => only === undefined || title === only)
@@ -134,7 +140,7 @@ function buildTarget(machine, target) {
  */
 function compile(machine, target, folder) {
   rmSync(folder, { recursive: true, force: true })
-  const compiler = join(machine.project, 'node_modules/typescript-7/bin/tsc')
+  const compiler = join(machine.project, COMPILER)
   const types = target.manifest ? ['--declarationDir', join(folder, 'types')] : []
   // Types are checked by `npm test`; checking them here would double the time of a build
   const steps = [[compiler, '-p', target.config, '--noCheck', '--outDir', folder, ...types]]

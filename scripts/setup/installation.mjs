@@ -2,16 +2,17 @@
 // czmq, and installs no system package.
 
 import { existsSync } from 'node:fs'
-import { build } from '../compile/build.mjs'
+import { build, canRunCompiler } from '../compile/build.mjs'
 import { isAddonBuildCurrent, ownLibraryFile, tryBuildAddon } from '../compile/native.mjs'
 import { SetupError, shortenOutput } from './machine.mjs'
 import { buildLibrary, hasOwnLibrary, loadLibrary } from './own-library.mjs'
 import { arePackagesExtracted, arePackagesInstalled, installPackages } from './packages.mjs'
 
-/** @param {import('./machine.mjs').Machine} machine */
+/** @typedef {import('./machine.mjs').Machine} Machine */
+
+/** @param {Machine} machine */
 export function prepareInstallation(machine) {
-  const isInsideNpm = machine.env.npm_lifecycle_event === 'prepare'
-  if (!(isInsideNpm ? arePackagesExtracted(machine) : arePackagesInstalled(machine))) installPackages(machine)
+  if (!hasPackages(machine)) installPackages(machine)
   build(machine, 'czmq')
   const loaded = loadLibrary(machine)
   if (!loaded.ok && machine.env.CZMQ_LIBRARY) throw new SetupError(shortenOutput(loaded.problem))
@@ -19,4 +20,22 @@ export function prepareInstallation(machine) {
   const isStale = isSelfContained && existsSync(ownLibraryFile(machine)) && !hasOwnLibrary(machine)
   if (!loaded.ok || isStale) buildLibrary(machine)
   else if (!isSelfContained && !isAddonBuildCurrent(machine)) tryBuildAddon(machine)
+}
+
+/** @param {Machine} machine */
+function hasPackages(machine) {
+  if (machine.env.npm_lifecycle_event !== 'prepare') return arePackagesInstalled(machine)
+  // npm writes the lock file only after `prepare`, so the packages that it has just installed may rightly differ.
+  // They suffice, unless an option such as --omit=dev has left out the compiler
+  if (isNpmInstallingHere(machine) && canRunCompiler(machine)) return true
+  return arePackagesExtracted(machine)
+}
+
+/**
+ * Whether npm is changing the packages of this clone, and not those of a project that depends on it.
+ *
+ * @param {Machine} machine
+ */
+function isNpmInstallingHere({ env, project }) {
+  return env.npm_config_local_prefix === project && !['run', 'run-script'].includes(env.npm_command ?? '')
 }

@@ -1,4 +1,13 @@
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import type { Machine } from '../../scripts/setup/machine.mjs'
@@ -74,8 +83,16 @@ export function installPackages({ write }: Sandbox): void {
   write('node_modules/.package-lock.json', lockFile({ 'node_modules/typescript': lockEntry }))
 }
 
+/** Copies the scripts of setup into the project, so that it can run as a child process. */
+export function copySetup({ machine }: Sandbox): void {
+  const compilers = ['build', 'entries', 'native', 'own-packages'].map((name) => `compile/${name}.mjs`)
+  for (const path of ['setup', 'setup.mjs', ...compilers])
+    cpSync(join('scripts', path), join(machine.project, 'scripts', path), { recursive: true })
+}
+
 const compiler = `
 const fs = require('node:fs')
+if (process.argv.includes('--version')) process.exit()
 const config = process.argv[process.argv.indexOf('-p') + 1]
 const output = process.argv[process.argv.indexOf('--outDir') + 1]
 const source = config === 'tsconfig.examples.json' ? 'examples' : config.replace('tsconfig.build.json', 'src')

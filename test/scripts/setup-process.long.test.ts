@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
-import { installPackages, makeSandbox, type Sandbox } from './sandbox.ts'
+import { copySetup, installPackages, makeSandbox, type Sandbox } from './sandbox.ts'
 
 /** Runs setup as a child process, in a temporary project. */
 describe('node scripts/setup.mjs', () => {
@@ -13,10 +13,7 @@ describe('node scripts/setup.mjs', () => {
   beforeEach(() => {
     sandbox = makeSandbox()
     installPackages(sandbox)
-    cpSync('scripts/setup', join(sandbox.machine.project, 'scripts/setup'), { recursive: true })
-    for (const name of ['build', 'entries', 'native', 'own-packages'])
-      sandbox.write(`scripts/compile/${name}.mjs`, readFileSync(`scripts/compile/${name}.mjs`, 'utf8'))
-    cpSync('scripts/setup.mjs', join(sandbox.machine.project, 'scripts/setup.mjs'))
+    copySetup(sandbox)
   })
   afterEach(() => sandbox.remove())
 

@@ -16,6 +16,7 @@ const isSeveral = (ratio: number) => ratio >= 3
 const isFaster = (ratio: number) => ratio > 1.2
 const isClose = (ratio: number) => ratio >= 0.7 && ratio <= 1.4
 const isSlower = (ratio: number) => ratio < 1
+const isSomewhatSlower = (ratio: number) => isSlower(ratio) && isClose(ratio)
 
 const CLAIMS: [page: string, words: string, ratio: Cell, holds: (ratio: number) => boolean][] = [
   ['README.md', 'For 1 MiB, the two are close', zeromq('both-ends', '1 MiB'), isClose],
@@ -24,12 +25,12 @@ const CLAIMS: [page: string, words: string, ratio: Cell, holds: (ratio: number) 
   ['README.md', 'to a fast receiver', zeromq('large', '1 MiB, the same buffer'), isSlower],
   [ENGINE, 'run faster than with piscina', MANY_TASKS, isFaster],
   [ENGINE, 'one after the other more slowly', SEQUENTIAL_TASKS, isSlower],
-  ['packages/engine/docs/queues.md', 'about as fast as BullMQ', QUEUE, isClose],
+  ['packages/engine/docs/queues.md', 'somewhat slower than BullMQ', QUEUE, isSomewhatSlower],
   [COMPARISON, 'several times as fast', zeromq('both-ends', '32 B'), isSeveral],
   [COMPARISON, 'Encrypted calls are about as fast', capnWeb('sequential calls, idle cores'), isClose],
   [COMPARISON, 'streams and binary data are several times', capnWeb('stream items'), isSeveral],
   [COMPARISON, 'has piscina ahead', SEQUENTIAL_TASKS, isSlower],
-  [COMPARISON, 'about equally fast', QUEUE, isClose],
+  [COMPARISON, 'it is [somewhat slower]', QUEUE, isSomewhatSlower],
 ]
 
 describe('the published benchmark results', () => {

@@ -32,7 +32,7 @@ function hasPackages(machine) {
 }
 
 /**
- * Whether npm is changing the packages of this clone, and not those of a project that depends on it.
+ * Whether npm is changing this clone's packages, rather than installing the clone into another project.
  *
  * @param {Machine} machine
  */

@@ -2,7 +2,7 @@ import { Busy, ConnectionLost, Moved, ServiceNotAvailable, SessionExpired } from
 import { pause, withTimeout } from '../common/waiting.ts'
 import { restoreCall } from '../interface/call-context.ts'
 import type { Arguments } from '../interface/invoke.ts'
-import { isRefusal, rejectWithCallerStack } from '../protocol/error-codec.ts'
+import { isRefusal, rejectWithCallerStack } from '../protocol/received-errors.ts'
 import { isInterrupted } from '../session/interruption.ts'
 import type { Batch, LinkCall } from '../session/outgoing-call.ts'
 import type { SentReferences } from '../session/references/sent-references.ts'

@@ -1,7 +1,7 @@
 // Manages the streams in a value that has not been encoded yet, and may never be sent.
 
 import { Cancelled, ServiceNotAvailable } from '../../common/errors.ts'
-import { isRefusal } from '../../protocol/error-codec.ts'
+import { isRefusal } from '../../protocol/received-errors.ts'
 import { isStream } from '../streams/stream-iterators.ts'
 import { StreamSource } from '../streams/stream-source.ts'
 import type { StreamRole, UnreadReason } from '../streams/unread-streams.ts'

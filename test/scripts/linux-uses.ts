@@ -3,7 +3,7 @@
 import ts from 'typescript'
 
 /** Matches the paths, programs and names that exist only on Linux. Comments are not searched. */
-const LINUX_ONLY = /(?<![\w.])\/proc\b|\/dev\/full|\bunshare\b|\bprlimit\b|LD_PRELOAD|['"]lo['"]/
+const LINUX_ONLY = /(?<![\w.])\/proc\b|\/dev\/full|\b(unshare|prlimit|limitMemory)\b|LD_PRELOAD|['"]lo['"]/
 const LINUX_BLOCK = /^(itOnLinux|describeOnLinux|describeNetwork)$/
 /** A statement after which the rest of a block runs only on Linux. */
 const LINUX_STATEMENT = /^(skipUnlessLinux\(|if \(!isLinux\b[^\n]*\) return\b|before\(.*\bskipUnlessLinux\()/s

@@ -6,15 +6,12 @@ describe('zchunk functions, when memory is short,', () => {
   it('throw ENOMEM, and leave the chunk unchanged unless they reallocate it', async function () {
     skipUnlessLinux(this)
     const program = `
-      import { execFileSync } from 'node:child_process'
-      import { readFileSync } from 'node:fs'
       import { zarmour, zchunk } from '$src/index.ts'
+      import { limitMemory } from '$test/helpers/limits.ts'
       const small = zchunk.new('abc')
       const armour = zarmour.new()
       const large = Buffer.alloc(2 ** 28)
-      const [pages] = readFileSync('/proc/self/statm', 'utf8').split(' ')
-      const most = Number(pages) * 4096 + 2 ** 27
-      execFileSync('prlimit', ['--pid', String(process.pid), '--as=' + most])
+      limitMemory('addressSpace', 2 ** 27)
       const codeOf = (call) => { try { call(); return 'no error' } catch ({ code }) { return code } }
       console.log(
         codeOf(() => zchunk.new(2 ** 30)),

@@ -6,10 +6,9 @@ describe('A frame that exceeds the available memory', () => {
   it('causes ENOMEM in every function that copies it', async function () {
     skipUnlessLinux(this)
     const outcome = await runCode(
-      `import { execFileSync } from 'node:child_process'
-       import { readFileSync } from 'node:fs'
-       import * as zframe from '$src/zframe/index.ts'
+      `import * as zframe from '$src/zframe/index.ts'
        import * as zmsg from '$src/zmsg/index.ts'
+       import { limitMemory } from '$test/helpers/limits.ts'
        const large = new Uint8Array(2 ** 28)
        const frame = zframe.new(large)
        const message = zmsg.new()
@@ -22,8 +21,7 @@ describe('A frame that exceeds the available memory', () => {
            codes.push(error.code)
          }
        }
-       const used = Number(/VmSize:\\s+(\\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))[1]) * 1024
-       execFileSync('prlimit', ['--pid', String(process.pid), '--as=' + (used + 2 ** 27)])
+       limitMemory('addressSpace', 2 ** 27)
        attempt(() => zframe.new(large))
        attempt(() => zframe.dup(frame))
        attempt(() => zframe.reset(frame, large))

@@ -6,14 +6,13 @@ describe('Receiving a picture when memory runs out', () => {
   it('throws ENOMEM with the received frames attached, and leaks no handle', async function () {
     skipUnlessLinux(this)
     const outcome = await runCode(
-      `import { execFileSync } from 'node:child_process'
-       import { readFileSync } from 'node:fs'
-       import { liveHandles } from '$src/handles/handle.ts'
+      `import { liveHandles } from '$src/handles/handle.ts'
        import * as zframe from '$src/zframe/index.ts'
        import * as zmsg from '$src/zmsg/index.ts'
        import { unpack } from '$src/zsock/binary.ts'
        import { decode } from '$src/zsock/decode.ts'
        import { decodeOrThrow } from '$src/zsock/reader.ts'
+       import { limitMemory } from '$test/helpers/limits.ts'
        const room = 2 ** 27
        const empty = Buffer.alloc(0)
        const half = Buffer.alloc(room * 0.6)
@@ -29,8 +28,7 @@ describe('Receiving a picture when memory runs out', () => {
            found.push(error.code + ' ' + (error.frames === frames) + ' ' + liveHandles())
          }
        }
-       const used = Number(/VmSize:\\s+(\\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))[1]) * 1024
-       execFileSync('prlimit', ['--pid', String(process.pid), '--as=' + (used + room)])
+       limitMemory('addressSpace', room)
        attempt(decode, 'f', [large])
        attempt(decode, 'm', [large])
        attempt(decode, 'ff', [half, half])

@@ -16,7 +16,7 @@ describeNeeding(['script', 'ps'], 'a reaper whose shell could not be started', (
       async () => {
         const { signal, stdout, stderr } = await runCode(
           `import { device } from '@czmq/device'
-        import { failSpawns } from '$test/helpers/descriptors.ts'
+        import { failSpawns } from '$test/helpers/spawns.ts'
         failSpawns('/bin/sh', ${failures})
         const pids = []
         // With ignoreeof, a shell outlives its input

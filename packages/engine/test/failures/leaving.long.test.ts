@@ -77,7 +77,8 @@ describeWith('ps', hasPs, 'a program with engines', () => {
     const run = (code: string) =>
       runCode(
         `import { Engines } from '@czmq/engine'
-        import { failSpawns, releaseDescriptors, takeDescriptors } from '$test/helpers/descriptors.ts'
+        import { releaseDescriptors, takeDescriptors } from '$test/helpers/descriptors.ts'
+        import { failSpawns } from '$test/helpers/spawns.ts'
         ${code}`,
         { env: { TMPDIR: folder() } },
       )

@@ -34,6 +34,7 @@ const BRIEF_SUITE_FILES = [
     'system/platforms/exit',
     'system/platforms/windows',
     'sockets/classes',
+    'sockets/unpaired-frame',
     'security/curve',
     'sockets/draft',
   ],

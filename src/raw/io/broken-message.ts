@@ -1,6 +1,6 @@
 import { native } from '../binding/native.ts'
 import { DEALER, DONTWAIT, PAIR, PUSH } from '../generated/constants.ts'
-import { lastErrno, setErrno } from '../library/errno.ts'
+import { preserveErrno } from '../library/errno.ts'
 import type { Pointer } from '../types.ts'
 import { isPatched } from './libzmq-build.ts'
 import { typeOf } from './socket-state.ts'
@@ -16,9 +16,10 @@ const EMPTY_FRAME = new Uint8Array(0)
  * project's patches, a PAIR behaves in the same way.
  */
 export function endBrokenMessage(socket: Pointer): void {
-  const type = typeOf(socket)
-  if (type !== PUSH && type !== DEALER && !(type === PAIR && isPatched())) return
-  const errno = lastErrno()
-  native.zmq_send(socket, EMPTY_FRAME, 0, DONTWAIT)
-  setErrno(errno)
+  // Even reading an option changes errno in libzmq 4.3.5
+  preserveErrno(() => {
+    const type = typeOf(socket)
+    if (type === PUSH || type === DEALER || (type === PAIR && isPatched()))
+      native.zmq_send(socket, EMPTY_FRAME, 0, DONTWAIT)
+  })
 }

@@ -42,7 +42,7 @@ const PAIRED_SENDS = `
   stream.receive().catch(() => {})`
 
 describe('a Stream that gets an odd number of frames', () => {
-  it("warns once of the loss, which the warning's remedy ends", async () => {
+  it('warns once, and a new socket with pairs loses nothing', async () => {
     const outcome = await runSends(UNPAIRED_SENDS, PAIRED_SENDS)
     assert.deepEqual(outcome, ['head ', 'head body next', 'CZMQ_UNPAIRED_FRAME'])
   })

@@ -52,6 +52,19 @@ describe('a directory of certificates', () => {
     assert.deepEqual(read().keys, [KEY_A])
   })
 
+  it('skips backups, but not names that only resemble them', () => {
+    for (const suffix of ['~', '.bak', '.old', '.orig', '.disabled']) {
+      put(`b${suffix}`, formatCertificate(KEY_B))
+      mkdirSync(join(folder(), `sub${suffix}`))
+      put(`sub${suffix}/b`, formatCertificate(KEY_B))
+    }
+    assert.deepEqual(read(), { keys: [], found: new Map(), skipped: [] })
+
+    put('db.old.example.com', formatCertificate(KEY_A))
+    put('harold', formatCertificate(KEY_B))
+    assert.deepEqual(read().keys, [KEY_A, KEY_B])
+  })
+
   it('follows links to files, but not to directories, which can form loops', () => {
     const elsewhere = join(folder(), '.data')
     mkdirSync(elsewhere)

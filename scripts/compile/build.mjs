@@ -19,7 +19,14 @@ import { WORKSPACE_PACKAGES } from './own-packages.mjs'
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 /** @typedef {{ title: string, sources: string, config: string, output: string, inputs: string[], bundlers?: string[][], manifest?: string }} Target */
 
-const COMMON_INPUTS = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json', 'src']
+const COMMON_INPUTS = [
+  'package.json',
+  'package-lock.json',
+  'tsconfig.json',
+  'tsconfig.build.json',
+  'src',
+  'packages/shared/src',
+]
 
 const COMPILER = 'node_modules/typescript-7/bin/tsc'
 const BUNDLER_FOLDER = 'scripts/compile/bundle'

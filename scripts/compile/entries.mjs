@@ -5,7 +5,7 @@
 // are marked as CommonJS, because TypeScript lets both kinds of module import CommonJS.
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 
 /** @typedef {string | { require?: { default: string } }} Entry */
 
@@ -32,7 +32,7 @@ export function writeEntries(manifest, folder) {
   if (names.length === 0) return
   mkdirSync(join(folder, 'types'), { recursive: true })
   writeFileSync(join(folder, 'types/package.json'), '{ "type": "commonjs" }\n')
-  addKoffiResolutionMode(join(folder, 'types/raw/library/koffi.d.ts'))
+  addKoffiResolutionMode(join(folder, 'types/src/raw/library/koffi.d.ts'))
   for (const name of new Set(names)) {
     const from = `from './types/${findTypesPath(folder, name)}.js'\n`
     const hasDefault = owner === 'czmq' && ENTRIES_WITH_DEFAULT.includes(name)
@@ -58,13 +58,16 @@ function addKoffiResolutionMode(file) {
 }
 
 /**
- * Returns the path of a module's declarations inside `types`, without the extension.
+ * Returns the path of a module's declarations inside `types`, without the extension. `types` mirrors the folder
+ * that contains both the package's sources and `packages/shared`.
  *
  * @param {string} folder
  * @param {string} name
  */
 export function findTypesPath(folder, name) {
-  return existsSync(join(folder, `types/${name}.d.ts`)) ? name : `common/${name}`
+  const owner = basename(dirname(resolve(folder)))
+  const paths = [`${owner}/src/${name}`, `src/${name}`]
+  return paths.find((path) => existsSync(join(folder, `types/${path}.d.ts`))) ?? `src/common/${name}`
 }
 
 /**

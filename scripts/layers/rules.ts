@@ -6,6 +6,9 @@ import type { Source, Violation } from './source.ts'
 /** The entries of czmq that packages may import. All except `czmq/direct` are meant for users, too. */
 const PUBLIC_NAMES = ['czmq', 'czmq/direct', 'czmq/text', 'czmq/v5-compat']
 
+/** The private code that is bundled into each package. */
+export const SHARED_ROOT = 'packages/shared'
+
 /** Only src/raw and src/common may mention koffi, the FFI library. */
 const KOFFI_PATTERN = /koffi/i
 
@@ -34,6 +37,7 @@ function findImportProblem(path: string, specifier: string, allowed: ImportRules
   if (!specifier.startsWith('.')) return findPackageProblem(path, specifier)
   const target = posix.join(posix.dirname(path), specifier)
   const root = rootOf(path)
+  if (target.startsWith(`${SHARED_ROOT}/`) && mayUseSharedCode(path)) return null
   if (path.startsWith(`${root}/test/`) && target.startsWith('test/helpers/')) return null
   if (root === 'benchmark' && /^test\/helpers\/(browser|sshd-account)\.ts$/.test(target)) return null
   if (root !== 'src' && !target.startsWith(`${root}/`))
@@ -47,9 +51,15 @@ function rootOf(path: string): string {
   return top === 'packages' ? `${top}/${folder}` : top
 }
 
+function mayUseSharedCode(path: string): boolean {
+  return /^(src|packages\/[^/]+\/(src|test))\//.test(path) && !isGenerated(path)
+}
+
 function findPackageProblem(path: string, specifier: string): string | null {
   const root = rootOf(path)
   if (isGenerated(path)) return `generated code imports ${specifier}; it may import only ../types`
+  if (root === SHARED_ROOT && !isBuiltin(specifier))
+    return `shared code imports ${specifier}; it may import only Node's modules`
   const isOurs = specifier === 'czmq' || specifier.startsWith('czmq/')
   if (root === 'src') return isOurs ? `src imports ${specifier}, which is itself` : null
   if (isOurs && !PUBLIC_NAMES.includes(specifier))

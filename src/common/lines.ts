@@ -1,5 +1,5 @@
 import { TextDecoder } from 'node:util'
-import { detectByteOrderMark, encodingError } from './encoding.ts'
+import { detectByteOrderMark, encodingError } from '../../packages/shared/src/encoding.ts'
 
 /** Splits a byte stream, such as stdin, into lines. Bytes that are not valid UTF-8 are left unchanged. */
 

@@ -1,6 +1,6 @@
 import { boundedText, integer } from '../common/arguments.ts'
 import { failure } from '../guards/failure.ts'
-import { warnOfLongGroup } from '../guards/groups.ts'
+import { refuseLongGroup } from '../guards/groups.ts'
 import type { Zsock } from '../handles/socket-kinds.ts'
 import * as zmq from '../raw/generated/constants.ts'
 import { C, type CFunctions } from '../raw/index.ts'
@@ -96,14 +96,14 @@ export function newDgram(endpoints?: string): Zsock {
  * Draft.
  *
  * C: `zsock_join`
- * @param group - 1 to 255 bytes of UTF-8, or at most 15 bytes before libzmq 4.3.5.
- * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL`, `ENOTSUP` for other socket types, `EINVAL`.
+ * @param group - 1 to 255 bytes of UTF-8, or at most 14 with a system's libzmq.
+ * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL`, `ENOTSUP` for other socket types or a longer name, `EINVAL`.
  */
 export function join(self: Zsock, group: string): void {
   const pointer = zsockPointer(self)
   const checked = boundedText('group', group, 255)
+  refuseLongGroup(checked)
   if (C.zsock_join(pointer, checked) === -1) throw failure('zsock_join')
-  warnOfLongGroup(checked)
 }
 
 /**

@@ -1,12 +1,8 @@
 import assert from 'node:assert/strict'
-import { once } from 'node:events'
-import { get } from 'node:http'
 import { connect } from 'node:net'
 import { C, curveServer, Pull, Router, zsocket } from '../../src/index.ts'
 import { isPatched } from '../helpers/patched.ts'
-import { itIf } from '../helpers/skip.ts'
-import { collectWarnings } from '../helpers/warnings.ts'
-import { closeAll, open } from '../sockets/ends.ts'
+import { describeIf } from '../helpers/skip.ts'
 import { assertGreeted, greet, Scene, service } from './scene.ts'
 
 const ANY = 'tcp://127.0.0.1:*'
@@ -37,29 +33,20 @@ describe('a transport without authentication:', () => {
   })
 })
 
-describe('over WebSockets,', () => {
-  afterEach(closeAll)
+describeIf('an unpatched libzmq with WebSockets', !isPatched && C.zmq_has('WS') === 1)(
+  'over WebSockets,',
+  () => {
+    for (const [options, message] of [
+      [{ zapDomain: 'staff' }, /lets web pages bypass authentication. Use PLAIN or CURVE/],
+      [{ heartbeatInterval: 1000, receiveHighWaterMark: 0 }, /heartbeat to a web page. Use PLAIN or CURVE/],
+    ] as const)
+      it(`bind refuses ${Object.keys(options)[0]} until the socket has a mechanism`, async () => {
+        using server = new Pull(options)
+        await assert.rejects(server.bind('ws://127.0.0.1:*'), { code: 'ENOTSUP', message })
+        assert.equal(server.lastEndpoint, null)
 
-  itIf('an unpatched libzmq with WebSockets', !isPatched && C.zmq_has('WS') === 1)(
-    'a web page bypasses zapDomain',
-    async () => {
-      const server = open(new Pull({ zapDomain: 'staff' }))
-      assert.match(
-        String(await collectWarnings(() => server.bind('ws://127.0.0.1:*'))),
-        /bypass authentication/,
-      )
-      const headers = {
-        Connection: 'Upgrade',
-        Upgrade: 'websocket',
-        'Sec-WebSocket-Version': '13',
-        'Sec-WebSocket-Protocol': 'ZWS2.0',
-        'Sec-WebSocket-Key': Buffer.alloc(16).toString('base64'),
-      }
-      const url = String(server.lastEndpoint).replace('ws:', 'http:')
-      const [, page] = await once(get(url, { headers, agent: false }), 'upgrade')
-      // Two masked WebSocket frames: an empty routing id, and the message "A"
-      page.write(Buffer.from('828100000000008282000000000041', 'hex'))
-      assert.equal(String(await server.receive().finally(() => page.destroy())), 'A')
-    },
-  )
-})
+        server.plainServer = true
+        await server.bind('ws://127.0.0.1:*')
+      })
+  },
+)

@@ -198,16 +198,14 @@ describe('draft sockets:', () => {
       stranger.on('error', () => undefined).resume()
       await new Promise((resolve) => stranger.once('close', resolve))
       const dish = new Dish()
-      dish.join('x'.repeat(255))
+      const group = 'x'.repeat(${isPatched ? 255 : 14})
+      dish.join(group)
       dish.connect(address)
-      const calling = setInterval(() => radio.trySend('hello', { group: 'x'.repeat(255) }), 5)
+      const calling = setInterval(() => radio.trySend('hello', { group }), 5)
       console.log(String((await dish.receive())[0]))
       clearInterval(calling)`,
     )
-    const { stderr, ...rest } = outcome
-    assert.deepEqual(rest, { code: 0, signal: null, stdout: 'hello\n' })
-    // czmq warns of the test's own long name if the library lacks the patch for it
-    assert.match(stderr, isPatched ? /^$/ : /^.*\[CZMQ_LONG_GROUP\].*\n.*--trace-warnings.*\n$/)
+    assert.deepEqual(outcome, { code: 0, signal: null, stdout: 'hello\n', stderr: '' })
   })
 
   it('an invalid connection to a Server does not affect its clients', async () => {

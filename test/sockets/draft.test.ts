@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { capability, zctx, zmq, zsocket } from '../../src/index.ts'
 import * as draft from '../../src/sockets/draft/index.ts'
 import { runCode } from '../helpers/child.ts'
+import { isPatched } from '../helpers/patched.ts'
 import { closeAll, codeOf, freeAddress, join, nextIteration, open, type Transport, upTo } from './ends.ts'
 
 const { Channel, Client, Dish, Gather, Peer, Radio, Scatter, Server } = draft
@@ -65,10 +66,11 @@ describe('draft sockets', () => {
       })
 
       it('a Dish receives the groups that it has joined', async () => {
-        const [radio, dish] = await connectRadioAndDish(transport, ['sport', 'x'.repeat(255)])
+        const longest = 'x'.repeat(isPatched ? 255 : 14)
+        const [radio, dish] = await connectRadioAndDish(transport, ['sport', longest])
         await radio.send('lost', { group: 'politics' })
         await radio.send('one', { group: Buffer.from('sport') })
-        await radio.send('two', { group: 'x'.repeat(255) })
+        await radio.send('two', { group: longest })
         const heard = await dish.receive()
         assert.deepEqual([String(heard[0]), heard[1]], ['one', { group: Buffer.from('sport') }])
         assert.deepEqual(String((await dish.receive())[0]), 'two')

@@ -7,6 +7,7 @@ import type { Channel } from './channel.ts'
 import type { LocateOptions } from './context-options.ts'
 import { type Balance, rendezvousWeight } from './load-balancing.ts'
 import type { Nameservers } from './nameservers.ts'
+import { SessionHomes } from './session-homes.ts'
 
 /** The delay between two lookups of a service that is not registered yet. */
 const LOOKUP_RETRY_MS = 100
@@ -42,6 +43,7 @@ function sortByWeight(records: readonly NameRecord[], key: string): NameRecord[]
 /** Finds services by name, using one list of nameservers. */
 export class Locator {
   readonly nameservers: Nameservers
+  readonly homes: SessionHomes = new SessionHomes()
   #seed: string | undefined
   readonly #channelOf: (record: NameRecord) => Promise<Channel | undefined>
 

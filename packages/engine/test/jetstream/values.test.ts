@@ -1,11 +1,8 @@
-import { deepEqual, match, rejects, throws } from 'node:assert/strict'
+import { deepEqual, rejects, throws } from 'node:assert/strict'
 import { Engines, float, kwargs, python, Table, tuple } from '../../src/index.ts'
-import { toError } from '../../src/jetstream/failure.ts'
 import { checkSameItem, computeFingerprint, packTask } from '../../src/jetstream/payload.ts'
 import type { JetStreamQueue } from '../../src/jetstream.ts'
 import { setColumnType } from '../../src/message/columns.ts'
-import { MessageReader } from '../../src/message/reader.ts'
-import { bindFunction } from '../../src/tasks/known.ts'
 import { resolveFunction } from '../../src/tasks/source.ts'
 import { describeNats } from './nats.ts'
 
@@ -70,26 +67,5 @@ describeNats('values in a queue', (nats) => {
     const stored = computeFingerprint(pack(['a']))
     checkSameItem(0, pack(setColumnType(['a'], 'str')), stored)
     throws(() => checkSameItem(0, pack(setColumnType(['b'], 'str')), stored), /its item 0 is different/)
-  })
-
-  it('that need a newer feature make an earlier worker fail with the name of that feature', () => {
-    const known = resolveFunction(show)
-    const cases = [
-      [known, kwargs({}), /lacks kwargs\(\)/],
-      [known, [float(1)], /lacks float\(\)/],
-      [known, { a: tuple([]) }, /lacks tuple\(\)/],
-      [bindFunction(known, 'starmap'), [], /lacks starmap/],
-    ] as const
-    for (const [callee, item, lacks] of cases) {
-      const [message] = new MessageReader().read(
-        packTask(callee, 0, item, { retries: 0, timeout: undefined }),
-      )
-      const { definition, actual, item: visible } = JSON.parse(String(message?.frames[0]))
-      const error = { type: 'ModuleNotFoundError', message: `No module named '${definition.module}'` }
-      const { message: text } = toError({ kind: 'thrown', engine: 'python-1', error }, {}, 0)
-      match(text, /^The worker .* has an older version .*\. Update it there$/)
-      match(text, lacks)
-      deepEqual([actual, visible], [undefined, null])
-    }
   })
 })

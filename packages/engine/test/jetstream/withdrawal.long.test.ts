@@ -1,4 +1,4 @@
-import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { deepEqual, rejects } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { jetstream, jetstreamManager } from '@nats-io/jetstream'
@@ -9,14 +9,12 @@ import { Engines } from '../../src/index.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'
 import { collect, range } from '../items.ts'
 import { describeWithNats, Nats } from './nats.ts'
-import { collectWarnings } from './warnings.ts'
 
 const MAX_PAYLOAD_BYTES = 4096
-/** The number of fetched tasks that a run can withdraw with `MAX_PAYLOAD_BYTES`. */
-const MAX_WITHDRAWN = 119
+/** The number of fetched tasks that a withdrawal record can list with `MAX_PAYLOAD_BYTES`. */
+const MAX_LISTED = 119
 
 describeWithNats('an aborted map whose tasks were fetched', () => {
-  const warnings = collectWarnings()
   let nats: Nats
   let engines: Engines
   before(async () => {
@@ -50,16 +48,11 @@ describeWithNats('an aborted map whose tasks were fetched', () => {
     return outcomes.filter(({ status }) => status === 'fulfilled').map(({ index }) => index)
   }
 
-  const getLimitWarnings = () => warnings.all.filter((text) => text.includes('can withdraw only'))
-
-  it('withdraws all tasks without a warning, up to the limit', async () => {
-    deepEqual(await abortAfterFetching(MAX_WITHDRAWN), [])
-    deepEqual(getLimitWarnings(), [])
+  it('withdraws as many tasks as its withdrawal record can list', async () => {
+    deepEqual(await abortAfterFetching(MAX_LISTED), [])
   })
 
-  it('warns once above the limit, and leaves the oldest tasks to run', async () => {
-    deepEqual(await abortAfterFetching(MAX_WITHDRAWN + 2), [0, 1])
-    equal(getLimitWarnings().length, 1)
-    await warnings.expect(/only 119 of the 121 tasks .* batch a, .* Set window to at most 119/)
+  it('withdraws more tasks than that', async () => {
+    deepEqual(await abortAfterFetching(MAX_LISTED + 81), [])
   })
 })

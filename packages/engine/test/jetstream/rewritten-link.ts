@@ -9,7 +9,7 @@ export interface RewrittenLink extends Disposable {
   reset(): void
 }
 
-/** Forwards connections to a server, and passes whole lines of both directions to `rewrite`, which must keep their length. */
+/** Forwards connections to a server, and passes whole lines of both directions to `rewrite`, which must keep the length of payloads. */
 export async function openRewrittenLink(
   nats: Nats,
   rewrite: (lines: string, direction: Direction) => string,

@@ -73,9 +73,3 @@ function createSpawnError(error: NodeJS.ErrnoException, command: string): Error 
     ? new Error(`There is no program ${command}. ${advice}`, { cause: error })
     : new Error(`${command} could not be started: ${error.message}`, { cause: error })
 }
-
-export function createVersionError(host: string, theirs: string, ours: string): Error {
-  return new Error(
-    `${host} has version ${theirs} of @czmq/engine, and this program has ${ours}. Install the same version there: npm install --global @czmq/engine@${ours}`,
-  )
-}

@@ -1,7 +1,5 @@
 import type { Definition, Use } from '../message/definition.ts'
 import { encode, NamedArguments } from '../message/encode.ts'
-import { hasFeature } from '../message/features.ts'
-import { MIN_PROTOCOL } from '../message/message.ts'
 import { copyFrames } from '../message/snapshot.ts'
 
 /** Any function, whatever its arguments. */
@@ -31,10 +29,6 @@ export interface RegisteredFunction {
  */
 export interface Binding {
   readonly use: Use
-  /** The name of the feature that this binding needs, for the error message if a host is too old. */
-  readonly feature: string
-  /** The first protocol version that supports the feature. */
-  readonly protocol: number
   /** The arguments as JSON. */
   readonly args: string
   readonly frames: readonly Uint8Array[]
@@ -81,13 +75,6 @@ export function register(task: object, { name, language, source, define }: Regis
   return entry
 }
 
-const FEATURE_NAMES: Readonly<Record<Use, string>> = {
-  map: 'the option args',
-  starmap: 'starmap',
-  setup: 'setup',
-  stream: 'stream',
-}
-
 /**
  * Returns a copy of a registered function, with a new id and a binding for `use` and `args`.
  *
@@ -123,10 +110,7 @@ export function bindEncoded(
   use: Use,
   { args, frames }: EncodedArgs,
 ): RegisteredFunction {
-  const needs = hasFeature(args, 'tuple()')
-    ? { feature: 'tuple()', protocol: MIN_PROTOCOL.tuples }
-    : { feature: FEATURE_NAMES[use], protocol: MIN_PROTOCOL.uses }
-  return { ...known, id: ++lastId, averageMs: null, binding: { use, args, frames, ...needs } }
+  return { ...known, id: ++lastId, averageMs: null, binding: { use, args, frames } }
 }
 
 /** Throws a TypeError if `kwargs()` appears anywhere but as the last argument. */

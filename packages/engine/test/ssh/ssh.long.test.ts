@@ -4,7 +4,6 @@ import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { freePort } from '../../../../test/helpers/port.ts'
-import { collectWarnings } from '../../../../test/helpers/warnings.ts'
 import { type Engine, EngineDied, Engines, python, Table } from '../../src/index.ts'
 import { waitForExit } from '../exit.ts'
 import { collect } from '../items.ts'
@@ -156,7 +155,7 @@ describeWith(missingPrerequisite ?? 'sshd', missingPrerequisite === null, 'Engin
     await waitForExit(pid).finally(() => process.kill(client, 'SIGCONT'))
   })
 
-  it('connects to an ignored ssh.port once it is passed in args, as advised', async () => {
+  it('refuses ssh.port, and connects to the port once it is passed in args, as advised', async () => {
     const port = await freePort('tcp')
     // Keywords are case-insensitive, so the server listens on this port, too
     await using twoPorts = await new SshServer().start({ port })
@@ -166,12 +165,10 @@ describeWith(missingPrerequisite ?? 'sshd', missingPrerequisite === null, 'Engin
       return await engines.run(getPort)
     }
 
-    const [warning] = await collectWarnings(async () => {
-      notEqual(await findUsedPort({ ...twoPorts.ssh, port }), port)
-    })
-    equal(warning?.code, 'CZMQ_ENGINE_IGNORED_OPTIONS')
+    const message = await findUsedPort({ ...twoPorts.ssh, port }).then(String, String)
+    match(message, /^TypeError: .*There is no option port/)
 
-    const example = /such as \{ args: (\[.*\]) \}$/.exec(warning.message)?.[1] ?? '[]'
+    const example = /such as \{ args: (\[.*\]) \}$/.exec(message)?.[1] ?? '[]'
     const args: string[] = JSON.parse(example.replaceAll("'", '"').replace('2222', String(port)))
     equal(await findUsedPort({ args: [...twoPorts.ssh.args, ...args] }), port)
   })

@@ -42,6 +42,20 @@ describe('a command returns the correct output even if its echo', () => {
   })
 })
 
+describe('an echo in which the device puts a name in quotes', () => {
+  const script: Script = {
+    ...fixedScript('A:r1# ', { show: 'Up' }, { configure: 'A:r1>config# ', exit: 'A:r1# ' }),
+    echo: (line, { write }) => write(`${line.replace('uplink ', `uplink${'\b'.repeat(6)}"uplink" `)}\n`),
+  }
+
+  it('is not part of the reply to a command or a configuration line', () =>
+    withScript(script, { driver: 'nokia-sros' }, async ({ host }) => {
+      equal(await host('show router interface uplink detail'), 'Up')
+      const [reply] = await host.configure('router interface uplink address 192.0.2.8/32')
+      deepEqual([reply?.text, reply?.ok], ['', true])
+    }))
+})
+
 describe('an output is complete and clean despite', () => {
   const paged = (before: string, pager: string, erase: string) => async (console: Console) => {
     await console.key(`first\n${before}${pager}`)

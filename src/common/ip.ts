@@ -20,12 +20,7 @@ export function parseRange(address: string): Range | null {
   if (version === 0) return null
   const bits = version === 4 ? 32 : 128
   const prefix = digits === undefined ? bits : Number(digits)
-  return prefix > bits ? null : { network, prefix, family: familyOf(version) }
-}
-
-/** Returns the family for a result of `isIP`. */
-export function familyOf(version: number): 'ipv4' | 'ipv6' {
-  return version === 4 ? 'ipv4' : 'ipv6'
+  return prefix > bits ? null : { network, prefix, family: version === 4 ? 'ipv4' : 'ipv6' }
 }
 
 /**
@@ -73,7 +68,7 @@ export function unmapIpv4(address: string): string {
 }
 
 /** Converts a range of IPv4-mapped addresses to IPv4; returns any other range unchanged. */
-export function unmapIpv4Range(range: Range): Range {
+function unmapIpv4Range(range: Range): Range {
   const network = unmapIpv4(range.network)
   if (network === range.network || range.prefix < MAPPED_PREFIX_BITS) return range
   return { network, prefix: range.prefix - MAPPED_PREFIX_BITS, family: 'ipv4' }

@@ -114,45 +114,48 @@ describe('curveServer()', () => {
   })
 
   describe('with the shared authenticator', () => {
-    it('warns once if authenticator.use() replaces the handler of several servers', async () => {
-      const { authenticator } = await scene.serve({ allow: '*' })
+    const code = 'ERR_INVALID_ARG_VALUE'
+
+    it('refuses to replace the handler of several servers, and lets one handler read a variable', async () => {
+      const { address, authenticator } = await scene.serve({ allow: '*' })
       authenticator.use(allowOnly(guest))
       await Promise.resolve()
-      authenticator.use(allowOnly(ada))
-      assert.deepEqual(await scene.messages(), [])
+      let allowed = ada
+      authenticator.use((request) => allowOnly(allowed)(request))
       await scene.serve({ allow: '*' })
-      authenticator.use(allowOnly(ada, guest)).use(null)
-      assert.match(
-        (await scene.messages()).join('\n'),
-        /^authenticator\.use has replaced .* option handler .*$/,
-      )
-    })
 
-    it('warns once if authenticator.use() replaces a handler in the same tick', async () => {
-      const { authenticator } = await scene.serve({ allow: '*' })
-      const handler = allowOnly(ada)
-      authenticator.use(handler).use(handler, { timeout: 100 }).use(null).use(allowOnly(guest))
-      assert.deepEqual(await scene.messages(), [])
-      authenticator.use(allowOnly(guest)).use(allowOnly(ada)).use(handler)
-      assert.match((await scene.messages()).join('\n'), /^authenticator\.use .* was just set.*$/)
-    })
-
-    it('warns once if authenticator.curve() affects no server', async () => {
-      const { server, address, authenticator } = await scene.serve({ allow: [guest] })
-      authenticator.curve([ada, guest], { domain: server.zapDomain ?? '' })
-      authenticator.curve([ada], { domain: 'later' })
-      assert.deepEqual(await scene.messages(), [])
-      authenticator.curve([ada])
-      authenticator.curve([ada])
-      assert.match((await scene.messages()).join('\n'), /^authenticator\.curve has no effect .*zapDomain.*$/)
+      const message = /handler of all servers.*option handler.*reads a variable/
+      assert.throws(() => authenticator.use(allowOnly(ada, guest)), { code, message })
+      assert.deepEqual(await statuses(address), [200, 400])
+      allowed = guest
+      assert.deepEqual(await statuses(address), [400, 200])
+      authenticator.use(null)
       assert.deepEqual(await statuses(address), [200, 200])
     })
 
-    it('does not warn if authenticator.curve() affects a server without its own allow list', async () => {
+    it('refuses to replace a handler in the same tick, unless it was removed', async () => {
+      const { address, authenticator } = await scene.serve({ allow: '*' })
+      const handler = allowOnly(ada)
+      authenticator.use(handler).use(handler, { timeout: 100 }).use(null).use(allowOnly(guest))
+      assert.throws(() => authenticator.use(handler), { code, message: /was just set.*one handler/ })
+      assert.deepEqual(await statuses(address), [400, 200])
+    })
+
+    it('refuses a list that would reach no server, and applies it with a domain', async () => {
+      const { server, address, authenticator } = await scene.serve({ allow: [ada, guest] })
+      authenticator.curve([ada], { domain: 'later' })
+      assert.throws(() => authenticator.curve([ada]), { code, message: /no open server.*socket\.zapDomain/ })
+      assert.deepEqual(await statuses(address), [200, 200])
+
+      authenticator.curve([ada], { domain: server.zapDomain ?? '' })
+      assert.deepEqual(await statuses(address), [200, 400])
+    })
+
+    it('accepts a list for all domains once a server without its own list exists', async () => {
       const { authenticator } = await scene.serve({ allow: '*' })
-      scene.pull({ curveServer: true, curveSecretKey: service.secretKey })
+      const other = scene.pull({ curveServer: true, curveSecretKey: service.secretKey })
       authenticator.curve([ada])
-      assert.deepEqual(await scene.messages(), [])
+      assert.deepEqual(await statuses(await other.bind('tcp://127.0.0.1:*')), [200, 400])
     })
   })
 

@@ -55,7 +55,6 @@ describe('curveServer() with a named zapDomain', () => {
     const server = scene.pull()
     const authenticator = curveServer(server, { certificate: service, allow: [ada] })
     server.zapDomain = 'shop'
-    authenticator.curve('*')
     const address = await server.bind('tcp://127.0.0.1:*')
     assert.deepEqual([server.zapDomain, await statuses(address)], ['shop', [200, 400]])
     authenticator.curve([guest], { domain: 'shop' })
@@ -85,8 +84,8 @@ describe('curveServer() with a named zapDomain', () => {
   })
 
   it('rejects all clients after authenticator.curve(null), even with a setting for all domains', async () => {
+    new Authenticator({ context: scene.context, curve: '*' })
     const { address, authenticator } = await scene.serve({ allow: [ada] }, shop)
-    authenticator.curve('*')
     authenticator.curve(null, { domain: 'shop' })
     assert.deepEqual(await statuses(address), [400, 400])
   })
@@ -185,12 +184,7 @@ describe('curveServer() with a named zapDomain', () => {
   })
 
   describe('beside a server that is set up through socket options', () => {
-    const orders = [
-      'setting options own',
-      'setting own options',
-      'own options setting',
-      'own setting options',
-    ]
+    const orders = ['setting options own', 'setting own options', 'own options setting']
     for (const order of orders)
       it(`keeps both settings, and warns once, in the order: ${order}`, async () => {
         const authenticator = new Authenticator({ context: scene.context })

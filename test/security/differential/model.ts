@@ -36,8 +36,8 @@ export interface Server {
 }
 
 export interface AuthenticatorState {
-  readonly allowed: string[]
-  readonly denied: string[]
+  /** The rules for addresses, oldest first. */
+  readonly rules: { readonly action: 'allow' | 'deny'; readonly range: keyof typeof RANGES }[]
   /** The names of password files, by domain. */
   readonly plain: Map<string, string>
   readonly curve: Map<string, Clients>
@@ -86,9 +86,16 @@ export function expectedResult(state: State, server: Server, client: Client): Re
 
 type AuthenticatedState = State & { authenticator: AuthenticatorState }
 
-function allowsAddress({ allowed, denied }: AuthenticatorState): boolean {
-  const includesClient = (ranges: string[]) => ranges.some((each) => RANGES[each as keyof typeof RANGES])
-  return allowed.length > 0 ? includesClient(allowed) : !includesClient(denied)
+function allowsAddress({ rules }: AuthenticatorState): boolean {
+  const matching = rules.filter(({ range }) => RANGES[range])
+  const deciding = matching.findLast(({ range }) => !range.includes('/')) ?? matching.at(-1)
+  return deciding ? deciding.action === 'allow' : rules.every(({ action }) => action === 'deny')
+}
+
+/** Whether libczmq would accept the clients although they are denied: it ignores a denial after `allow`. */
+export function deniesAllowed(authenticator: AuthenticatorState): boolean {
+  const wasAllowed = authenticator.rules.some(({ action, range }) => action === 'allow' && RANGES[range])
+  return wasAllowed && !allowsAddress(authenticator)
 }
 
 function decidePlain(

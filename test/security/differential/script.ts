@@ -16,10 +16,12 @@ import { Files, PASSWORDS } from './files.ts'
 import {
   type Client,
   type Clients,
+  deniesAllowed,
   entriesOf,
   expectedResult,
   PEOPLE,
   type Person,
+  type RANGES,
   type Server,
   type State,
 } from './model.ts'
@@ -134,8 +136,7 @@ export class Script {
   #adopt(authenticator: AnyAuthenticator): void {
     this.#authenticator = authenticator
     this.#state.authenticator ??= {
-      allowed: [],
-      denied: [],
+      rules: [],
       plain: new Map(),
       curve: new Map(),
       rejects: null,
@@ -153,15 +154,15 @@ export class Script {
   async #addRange(): Promise<string | null> {
     const state = this.#state.authenticator
     if (!state) return null
-    const list = this.#random.pick('allow', 'deny')
+    const list = this.#random.pick<'allow' | 'deny'>('allow', 'deny')
     const { askC } = this.#options
     // Use single addresses when comparing with libczmq, which does not support ranges
-    const range =
+    const range: keyof typeof RANGES =
       askC || this.#random.chance(50)
         ? this.#random.pick('127.0.0.1', '192.0.2.1')
         : this.#random.pick('127.0.0.0/30', '127.0.0.2/31')
-    state[list === 'allow' ? 'allowed' : 'denied'].push(range)
     this.#authenticator?.[list](range)
+    state.rules.push({ action: list, range })
     await askC?.(list.toUpperCase(), range)
     return `${list} ${range}`
   }
@@ -182,10 +183,21 @@ export class Script {
   #setCurve(): string | null {
     if (!this.#authenticator) return null
     const [domain, { clients, argument }] = [this.#pickDomain(), this.#pickClients()]
+    if (domain === '*' && this.#isBypassed()) {
+      assert.throws(() => this.#authenticator?.curve(domain, argument), { code: 'ERR_INVALID_ARG_VALUE' })
+      return null
+    }
     this.#authenticator.curve(domain, argument)
     this.#state.authenticator?.curve.set(domain, clients)
     for (const each of this.#servers) if (each.own && each.domain === domain) each.own.allow = clients
     return `curve ${JSON.stringify(clients)} for ${domain}`
+  }
+
+  /** Whether a setting for all domains would miss the sockets of `curveServer`, and reach no other. */
+  #isBypassed(): boolean {
+    const isReached = ({ own, mechanism, domain }: Server) =>
+      !own && mechanism === 'CURVE' && !this.#state.authenticator?.curve.has(domain)
+    return this.#servers.some(({ own }) => own) && !this.#servers.some(isReached)
   }
 
   #pickClients(): { clients: Clients; argument: string | Certificate[] } {
@@ -205,7 +217,7 @@ export class Script {
     const [object, state] = [this.#authenticator?.object, this.#state.authenticator]
     if (!object || !state) return null
     state.rejects = this.#random.chance(30) ? null : this.#files.pickPerson()
-    object.use(state.rejects && rejecting(state.rejects))
+    object.use(null).use(state.rejects && rejecting(state.rejects))
     return `the handler rejects ${state.rejects}`
   }
 
@@ -256,13 +268,14 @@ export class Script {
 
   /**
    * Makes libczmq read its files again, because it notices changes only after a second. Returns false if
-   * there is no libczmq to compare with, or if libczmq would abort: for a damaged certificate, or for two
-   * with the same key.
+   * there is no libczmq to compare with, if it would ignore a denial, or if it would abort: for a damaged
+   * certificate, or for two with the same key.
    */
   async #refreshC(): Promise<boolean> {
     const { askC } = this.#options
-    if (!askC) return false
-    const { plain, curve } = this.#state.authenticator ?? {}
+    const { authenticator } = this.#state
+    if (!askC || (authenticator && deniesAllowed(authenticator))) return false
+    const { plain, curve } = authenticator ?? {}
     const [file, clients] = [plain?.get('*'), curve?.get('*')]
     const entries = (clients && entriesOf(this.#state, clients)) || []
     if (new Set(entries.flatMap((each) => (each === 'damaged' ? [] : each.person))).size < entries.length)

@@ -63,8 +63,4 @@ export class DomainMap<T> {
   getOwn(domain: string): T | null {
     return this.#entries.get(domain) ?? null
   }
-
-  clear(): void {
-    this.#entries.clear()
-  }
 }

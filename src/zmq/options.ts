@@ -49,7 +49,7 @@ export function getsockopt(socket: AnySocket, option: number, ...extra: unknown[
   const checked = integer('option', option)
 
   const domainName = checked === ZAP_DOMAIN ? domainNames.get(pointer) : undefined
-  if (domainName) return Buffer.from(`${domainName.read()}\0`)
+  if (domainName) return Buffer.from(`${domainName}\0`)
 
   const value = Buffer.alloc(4096)
   for (const capacity of BUFFER_SIZES) {

@@ -3,17 +3,18 @@ import { runCode } from '../helpers/child.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
 import { describeOnLinux } from '../helpers/linux.ts'
 
-describeOnLinux('closing a socket of curveServer while the authentication thread is stalled', () => {
-  it('warns, and ends its settings before the next client of its domain is checked', async function () {
+describeOnLinux('removing a key while the authentication thread is stalled', () => {
+  it('times out, but applies before the next client is checked', async function () {
     this.timeout(120_000)
     const { stdout, stderr } = await runCode(
       `import assert from 'node:assert/strict'
       import { execFileSync } from 'node:child_process'
       import { constants, openSync, readSync, writeSync } from 'node:fs'
-      import { C, Certificate, context, curveServer, Pull, zauth } from '$src/index.ts'
+      import { Authenticator, C, Certificate, context, zauth } from '$src/index.ts'
       import { askerOf, receiveReply, sendRequest } from '$test/zauth/client.ts'
-      const [server, certificate] = [new Pull({ zapDomain: 'shop' }), Certificate.generate()]
-      zauth.setVerbose(curveServer(server, { certificate, allow: [certificate] }).handle, true)
+      const certificate = Certificate.generate()
+      const authenticator = new Authenticator({ curve: [certificate] })
+      zauth.setVerbose(authenticator.handle, true)
       await new Promise(setImmediate)
 
       // The log is a full pipe, so the thread stalls when it logs its first decision
@@ -27,13 +28,12 @@ describeOnLinux('closing a socket of curveServer while the authentication thread
       ask()
       console.log(String(receiveReply(asker)[2]))
 
-      server.close()
+      assert.throws(() => authenticator.curve([]), { code: 'ETIMEDOUT' })
       ask()
       readSync(pipe, block)
       console.log(String(receiveReply(asker)[2]))`,
       { env: { LOG: `${temporaryFolder()}/log` } },
     )
     assert.equal(stdout, '200\n400\n', stderr)
-    assert.match(stderr, /CZMQ_AUTHENTICATION.*has not responded for 20 s/)
   })
 })

@@ -50,7 +50,7 @@ function readText(
   { option, binary }: OptionProperty,
 ): string | Buffer | null {
   const domainName = option.number === ZAP_DOMAIN ? domainNames.get(pointer) : undefined
-  if (domainName) return domainName.read()
+  if (domainName) return domainName
   const value = readBytes(pointer, numberOf(option), option.type === 'key' ? [KEY_TEXT_SIZE] : undefined)
   if (value === null) throw optionError('zmq_getsockopt', name, option)
   const content = option.type !== 'bytes' && value.at(-1) === 0 ? value.subarray(0, -1) : value

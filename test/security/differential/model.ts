@@ -47,8 +47,6 @@ export interface AuthenticatorState {
 
 export interface State {
   authenticator: AuthenticatorState | null
-  /** The open servers, oldest first. */
-  readonly servers: Server[]
   /** The files in each existing certificate directory. */
   readonly folders: Map<string, Map<string, Entry>>
   /** The lines of each password file that exists. */
@@ -123,15 +121,10 @@ function decideCurve(state: AuthenticatedState, server: Server, { person }: Clie
   return rejects === person ? { status: 400 } : { status: 200, user, name: found.name }
 }
 
-function curveSettings(
-  { authenticator, servers }: AuthenticatedState,
-  { own, domain }: Server,
-): Server['own'] {
+function curveSettings({ authenticator }: AuthenticatedState, { own, domain }: Server): Server['own'] {
   if (own) return own
   const allow = authenticator.curve.get(domain) ?? authenticator.curve.get('*')
-  const shared = servers.find((each) => each.own && each.domain === domain)?.own ?? null
-  if (!allow) return shared
-  return shared?.allow === allow ? shared : { allow, rejects: null }
+  return allow ? { allow, rejects: null } : null
 }
 
 /**

@@ -69,7 +69,6 @@ export class Script {
   readonly #servers: OpenServer[] = []
   readonly #state: State = {
     authenticator: null,
-    servers: this.#servers,
     folders: new Map(),
     passwords: new Map(),
   }
@@ -226,7 +225,10 @@ export class Script {
     const mechanism = this.#random.pick('NULL', 'PLAIN', 'CURVE', 'CURVE', 'CURVE', 'CURVE')
     const name = this.#random.pick('', 'x', 'x', 'x', 'y')
     const socket = new Pull({ context: this.#context, linger: 0, zapDomain: name || null })
-    const isOwn = this.#options.level === 'classes' && mechanism === 'CURVE' && this.#random.chance(60)
+    // The CURVE servers of a domain are all set up by `curveServer`, or none is
+    const peer = this.#servers.find((each) => each.mechanism === 'CURVE' && name && each.domain === name)
+    const mayBeOwn = this.#options.level === 'classes' && mechanism === 'CURVE'
+    const isOwn = mayBeOwn && (peer ? peer.own !== null : this.#random.chance(60))
     const enforces = isOwn || (name !== '' && this.#random.chance(50))
     const own = isOwn ? this.#callCurveServer(socket) : null
     socket.zapEnforceDomain = enforces

@@ -84,3 +84,37 @@ describe("a user's own driver", () => {
       )
     }))
 })
+
+describe('a driver that replaces its inherited modes', () => {
+  const script = fixedScript('sw1#', { show: 'vlan 10\nend' }, { configure: 'sw1(config)#', end: 'sw1#' })
+  const privileged = { prompt: '%h#' }
+
+  it('can read without the mode config, but sends no configuration line', () => {
+    driver({ name: 'reader', extends: 'cisco-ios', modes: { privileged } })
+    return withScript(script, { driver: 'reader' }, async ({ host, typed }) => {
+      equal(await host.backup(), 'vlan 10\nend')
+      await rejects(host.configure('vlan 20'), { name: 'InvalidDriver', message: /Add that mode/ })
+      equal(typed.includes('vlan 20'), false)
+    })
+  })
+
+  it('sends lines once it has that mode', () => {
+    const modes = {
+      privileged: { ...privileged, to: { config: 'configure' } },
+      config: { prompt: '%h(config)#', to: { privileged: 'end' } },
+    }
+    driver({ name: 'writer', extends: 'cisco-ios', modes })
+    return withScript(script, { driver: 'writer' }, async ({ host, typed }) => {
+      await host.configure('vlan 20')
+      deepEqual(typed.slice(-3), ['configure', 'vlan 20', 'end'])
+    })
+  })
+
+  it('sends lines in any mode if it has its own configuration', () => {
+    driver({ name: 'flat', extends: 'cisco-ios', modes: { privileged }, configuration: { show: 'show' } })
+    return withScript(script, { driver: 'flat' }, async ({ host, typed }) => {
+      await host.configure('vlan 20')
+      equal(typed.at(-1), 'vlan 20')
+    })
+  })
+})

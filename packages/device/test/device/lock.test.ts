@@ -1,5 +1,6 @@
-import { deepEqual, equal, match, rejects } from 'node:assert/strict'
+import { deepEqual, equal, rejects, throws } from 'node:assert/strict'
 import { join } from 'node:path'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { device, driver } from '../../src/index.ts'
 import { type Script, withScript } from '../bed/scripted.ts'
 import { captureWarnings } from '../bed/warnings.ts'
@@ -28,7 +29,10 @@ function junos(refusal?: string, candidate: string[] = []): Script & { committed
   return { prompt: '\nops@r1> ', reply, committed }
 }
 
+const DENIED = 'error: permission denied'
+
 describe('configure() on Junos', () => {
+  const folder = freshFolder()
   const place = { driver: 'junos' }
 
   it('commits only its own lines, also as a trial commit', () => {
@@ -54,22 +58,17 @@ describe('configure() on Junos', () => {
   it("sends no line if the candidate has another user's changes, and keeps them", () => {
     const candidate = ['set theirs']
     return withScript(junos('error: configuration database modified', candidate), place, async ({ host }) => {
-      await rejects(host.configure('set a'), /has uncommitted changes/)
+      await rejects(host.configure('set a'), /database modified.* If another user is editing, try again/)
       deepEqual(candidate, ['set theirs'])
     })
   })
 
-  it('goes on with one warning if the account may not lock', () => {
-    const router = junos('          ^\nsyntax error.')
-    return withScript(router, place, async ({ host }) => {
-      const warnings = await captureWarnings(() =>
-        host.configure('set a').then(() => host.configure('set b')),
-      )
-      equal(warnings.length, 1)
-      match(warnings.join(), /refused "configure exclusive"/)
-      deepEqual(router.committed, ['set a', 'delete other', 'set b', 'delete other'])
-    })
-  })
+  it('sends no line if the account may not lock', () =>
+    withScript(junos(DENIED), place, async ({ host, typed }) => {
+      const message = /permission denied. No line was sent.* allow this command.* "configure private"$/
+      await rejects(host.configure('set a'), { name: 'CommandFailed', message })
+      equal(typed.at(-1), 'configure exclusive')
+    }))
 
   it('fails if a line would leave the mode and so discard the earlier lines', () => {
     const router = junos()
@@ -85,10 +84,29 @@ describe('configure() on Junos', () => {
       config: { prompt: '%h#', to: { exec: 'exit' } },
     }
     driver({ name: 'junos-private', extends: 'junos', modes })
-    return withScript(junos(), { driver: 'junos-private' }, async ({ host, typed }) => {
+    return withScript(junos(DENIED), { driver: 'junos-private' }, async ({ host, typed }) => {
       await host.configure('set a')
       deepEqual(typed.slice(-5), ['configure private', 'show | compare', 'set a', 'commit', 'exit'])
     })
+  })
+
+  it('refuses a driver whose lock has other fields than its command', () => {
+    const lock = { command: 'configure exclusive', taken: /locked/ }
+    const data = { name: 'junos-taken', extends: 'junos', configuration: { show: 'show', lock } }
+    throws(() => driver(data), { name: 'InvalidDriver', message: /lock\.taken is not a field/ })
+  })
+
+  it('replays a transcript that goes on after a refused lock', async () => {
+    const file = join(folder(), 'refused.txt')
+    await withScript(junos(DENIED), place, async ({ host }) => {
+      host.record(file)
+      for (const line of ['configure exclusive', 'configure', 'show | compare', 'set a', 'commit'])
+        await host.run(line)
+      await host.enter('exec')
+    })
+
+    await using replayed = device({ url: `replay://${file}`, ...place })
+    equal((await replayed.configure('set a')).at(-1)?.text, 'commit complete')
   })
 
   it('replays a transcript that has no lock, without a warning', async () => {

@@ -75,8 +75,7 @@ describe('czmq-device', () => {
       /on trial: .* 5 minutes/,
     )
     const empty = await czmqDevice(['configure', file('lines', ''), ...host])
-    equal(empty.out, '0 lines sent\n')
-    match(empty.err, /confirms no trial commit. If one is pending, run czmq-device confirm/)
+    deepEqual(empty, { code: 0, out: '0 lines sent\n', err: '' })
     deepEqual(await czmqDevice(['confirm', ...host]), { code: 0, out: 'confirmed\n', err: '' })
     const { code, err } = await czmqDevice(['confirm', ...host])
     deepEqual([code, /Nothing was confirmed/.test(err)], [1, true])

@@ -40,7 +40,7 @@ describe('configure() on Junos', () => {
     return withScript(router, place, async ({ host }) => {
       deepEqual(await captureWarnings(() => host.configure(['set a', 'set b'])), [])
       await host.configure('set c', { confirm: 5 })
-      await host.configure([])
+      await host.confirm()
       deepEqual([router.committed, host.mode], [['set a', 'set b', 'set c'], 'exec'])
     })
   })

@@ -1,9 +1,12 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
-import { Inventory } from '../../src/index.ts'
+import { join } from 'node:path'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
+import { device, Inventory } from '../../src/index.ts'
 import { startBox } from '../bed/box.ts'
-import { fixedScript, type Script, withScript } from '../bed/scripted.ts'
+import { fixedScript, type Script, type ScriptedSession, withScript } from '../bed/scripted.ts'
 import { captureWarnings } from '../bed/warnings.ts'
 
+const PENDING = { name: 'DeviceError', message: /trial commit is pending.* Call confirm\(/, delivered: false }
 const XR = fixedScript('pe#', {}, { configure: 'pe(config)#', end: 'pe#' })
 
 /** Junos prints a line above each prompt, in all sessions, while a commit is pending. */
@@ -28,36 +31,63 @@ function junos(state = { isWaiting: false }): Script {
 }
 
 describe('a trial commit of Junos', () => {
-  for (const how of ['confirm()', 'configure([])'])
-    for (const session of ['the same', 'a new'])
-      it(`is confirmed by ${how} in ${session} session`, () => {
-        const state = { isWaiting: false }
-        return withScript(junos(state), { driver: 'junos' }, async ({ host }) => {
-          await host.configure('set a', { confirm: 5 })
-          if (session === 'a new') await host.close()
-          equal(await host('show configuration'), 'set system host-name r1')
-          const replies = await (how === 'confirm()' ? host.confirm() : host.configure([]))
-          deepEqual(
-            [state.isWaiting, replies.map(({ text, ok }) => [text, ok])],
-            [false, [['commit complete', true]]],
-          )
-        })
+  for (const session of ['the same', 'a new'])
+    it(`is confirmed in ${session} session`, () => {
+      const state = { isWaiting: false }
+      return withScript(junos(state), { driver: 'junos' }, async ({ host }) => {
+        await host.configure('set a', { confirm: 5 })
+        if (session === 'a new') await host.close()
+        equal(await host('show configuration'), 'set system host-name r1')
+        const replies = await host.confirm()
+        deepEqual(
+          [state.isWaiting, replies.map(({ text, ok }) => [text, ok])],
+          [false, [['commit complete', true]]],
+        )
       })
+    })
 
-  it('is rejected if its lines include "commit"; a later configure() that confirms it emits a warning', () =>
+  it('is rejected if its lines include "commit"', () =>
     withScript(junos(), { driver: 'junos' }, async ({ host, typed }) => {
       await rejects(host.configure(['set a', 'commit'], { confirm: 5 }), /would be permanent/)
       equal(typed.includes('set a'), false)
-      await host.configure('set a', { confirm: 5 })
-      match((await captureWarnings(() => host.configure('set b'))).join(), /has also confirmed/)
     }))
 
-  it('is not confirmed by configure() with only comments, "end" or an empty diff', () => {
-    const state = { isWaiting: true }
+  for (const mode of ['exec', 'config'])
+    it(`of another session makes a change in the mode ${mode} fail, until that trial has ended`, () => {
+      const state = { isWaiting: false }
+      return withScript(junos(state), { driver: 'junos' }, async ({ host, typed }) => {
+        await host.enter(mode)
+        state.isWaiting = true
+        await rejects(host.configure('set b'), PENDING)
+        deepEqual([typed.includes('set b'), state.isWaiting, host.mode], [false, true, mode])
+
+        state.isWaiting = false
+        await host.configure('set b')
+        equal(typed.includes('set b'), true)
+      })
+    })
+
+  it('does not block a change once another session has confirmed it', () => {
+    const state = { isWaiting: false }
     return withScript(junos(state), { driver: 'junos' }, async ({ host }) => {
-      for (const lines of ['', ['# a comment'], 'end', await host.diff('set system host-name r1')])
-        deepEqual(await host.configure(lines), [])
-      equal(state.isWaiting, true)
+      await host.configure('set a', { confirm: 5 })
+      state.isWaiting = false
+      await host.save()
+      equal((await host.configure('set b')).at(-1)?.text, 'commit complete')
+    })
+  })
+
+  it('makes configure() fail without settings, which otherwise sends nothing', () => {
+    const state = { isWaiting: true }
+    return withScript(junos(state), { driver: 'junos' }, async ({ host, typed }) => {
+      const inputs = [[], '', ['# a comment'], 'end', await host.diff('set system host-name r1')]
+      typed.length = 0
+      for (const lines of inputs) await rejects(host.configure(lines), PENDING)
+      deepEqual(await host.configure([], { confirm: 5 }), [])
+
+      state.isWaiting = false
+      for (const lines of inputs) deepEqual(await host.configure(lines), [])
+      deepEqual(typed.filter(Boolean), [])
     })
   })
 
@@ -67,7 +97,7 @@ describe('a trial commit of Junos', () => {
       await rejects(host.confirm(), { name: 'NothingToConfirm' })
       await host.configure('set a', { confirm: 5 })
       state.isWaiting = false
-      await rejects(host.configure([]), { name: 'NothingToConfirm' })
+      await rejects(host.confirm(), { name: 'NothingToConfirm' })
       equal(typed.includes('commit'), false)
     })
   })
@@ -93,7 +123,6 @@ describe('a trial commit on IOS XR, which lasts only as long as its session,', (
           how === 'is closed' ? host.close() : host.enter('exec'),
         )
         match(warnings.join(), /rolls the trial commit back/)
-        await rejects(host.configure([]), { name: 'NothingToConfirm' })
         await rejects(host.confirm(), { name: 'NothingToConfirm' })
         equal(typed.includes('commit'), false)
       }))
@@ -101,7 +130,7 @@ describe('a trial commit on IOS XR, which lasts only as long as its session,', (
   it('is not affected by save(), and its loss with the session is reported by the next call', () =>
     withScript(XR, { driver: 'iosxr' }, async ({ host, typed, hangUp }) => {
       await host.configure('line', { confirm: 5 })
-      await host.save()
+      await rejects(host.save(), PENDING)
       equal(typed.at(-1), 'commit confirmed minutes 5')
       await hangUp()
       const warnings = await captureWarnings(() => rejects(host.confirm(), { name: 'ConnectionLost' }))
@@ -137,16 +166,54 @@ describe('a trial commit on IOS XR, which lasts only as long as its session,', (
   })
 })
 
-describe('a trial commit of VyOS', () => {
-  it('causes a warning if it is saved', () =>
-    withScript(
-      fixedScript('ops@gw:~$ ', {}, { configure: 'ops@gw# ', exit: 'ops@gw:~$ ' }),
-      { driver: 'vyos' },
-      async ({ host }) => {
-        await host.configure('set a', { confirm: 5 })
-        match((await captureWarnings(() => host.save())).join(), /A trial commit was saved/)
-      },
-    ))
+describe('during a trial commit of VyOS,', () => {
+  const folder = freshFolder()
+  const script = fixedScript('ops@gw:~$ ', {}, { configure: 'ops@gw# ', exit: 'ops@gw:~$ ' })
+  const withTrial = (work: (session: ScriptedSession) => Promise<void>) =>
+    withScript(script, { driver: 'vyos' }, async (session) => {
+      await session.host.configure('set a', { confirm: 5 })
+      session.typed.length = 0
+      await work(session)
+    })
+
+  it('an empty list, other lines and a save send nothing until confirm()', () =>
+    withTrial(async ({ host, typed }) => {
+      const calls = [() => host.configure([]), () => host.configure('set b'), () => host.save()]
+      for (const call of calls) await rejects(call(), PENDING)
+      equal(typed.length, 0)
+
+      await host.confirm()
+      for (const call of calls) await call()
+      deepEqual(typed.slice(3), ['configure', 'set b', 'commit', 'exit', 'configure', 'save', 'exit'])
+    }))
+
+  it('lines are sent as another trial commit', () =>
+    withTrial(async ({ host, typed }) => {
+      await host.configure('set b', { confirm: 2 })
+      deepEqual(typed, ['configure', 'set b', 'commit-confirm 2', 'exit'])
+    }))
+
+  it("the device's own command confirms it, too", () =>
+    withTrial(async ({ host, typed }) => {
+      await host.enter('config')
+      await host('confirm')
+      await host.save()
+      equal(typed.includes('save'), true)
+    }))
+
+  it('a replay sends the lines and the save that its transcript has', async () => {
+    const file = join(folder(), 'trial.txt')
+    await withScript(script, { driver: 'vyos' }, async ({ host }) => {
+      host.record(file)
+      await host.configure('set a', { confirm: 5 })
+      for (const line of ['configure', 'save', 'set b', 'commit', 'exit']) await host(line)
+    })
+
+    await using replayed = device({ url: `replay://${file}`, driver: 'vyos' })
+    await replayed.configure('set a', { confirm: 5 })
+    await replayed.save()
+    equal((await replayed.configure('set b')).at(-1)?.command, 'commit')
+  })
 })
 
 describe('confirm()', () => {
@@ -155,7 +222,7 @@ describe('confirm()', () => {
       rejects(host.confirm(), { name: 'InvalidDriver' }),
     ))
 
-  it('fails on VyOS if no commit is pending, although configure([]) does not', () => {
+  it('fails on VyOS if no commit is pending', () => {
     const script = fixedScript(
       'ops@gw:~$ ',
       { confirm: 'No confirm pending' },
@@ -163,7 +230,6 @@ describe('confirm()', () => {
     )
     return withScript(script, { driver: 'vyos' }, async ({ host }) => {
       await rejects(host.confirm(), /No confirm pending/)
-      equal((await host.configure([]))[0]?.ok, true)
     })
   })
 })

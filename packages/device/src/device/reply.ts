@@ -21,12 +21,7 @@ export class Reply {
   readonly command: string
   /** The output, without echo, prompt and escape sequences. */
   readonly text: string
-  /**
-   * `false` if the device refused the command, the exit status is not 0, or the reply is `unclear`.
-   *
-   * A custom driver without `remarks` cannot recognise harmless messages. With such a driver, an unclear
-   * reply is `ok`, unless it matches `likelyRefusals` or the call sets `onUnclear` or `remarks`.
-   */
+  /** `false` if the device refused the command, the exit status is not 0, or the reply is `unclear`. */
   readonly ok: boolean
   /**
    * `true` if the reply to a change is neither a known remark nor a known refusal. The device may or may not

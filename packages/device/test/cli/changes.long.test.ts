@@ -53,17 +53,16 @@ describe('czmq-device', () => {
   const hosts = (...drivers: string[]) =>
     file('hosts.csv', ['name,url', ...drivers.map((each, at) => `r${at},${urlOf(each)}`)].join('\n'))
 
-  it('prints and counts unclear replies, which are failures with --strict', async () => {
+  it('reports unclear replies as failures, unless they are remarks', async () => {
     const args = ['configure', file('lines', 'odd\nnext\n'), '-i', hosts('ios', 'ios'), '--timeout', '30000']
     const { code, out, err } = await czmqDevice(args)
-    deepEqual(
-      [code, out],
-      [
-        0,
-        'r0  2 lines sent, 1 unclear reply\nr1  2 lines sent, 1 unclear reply\n2 unclear replies from 2 devices\n',
-      ],
+    deepEqual([code, out], [1, '2 unclear replies from 2 devices\n'])
+    match(err, /^r0: The reply to "odd" is unclear: "The moon is full".*\(--remark\)$/m)
+    match(
+      err,
+      /^r1: 1 of 2 lines were refused or unclear\n {2}2 lines sent, 1 unclear reply\n {2}odd: The moon/m,
     )
-    match(err, /^r0: The reply to "odd" is unclear: "The moon is full".*\nr1: .*\n$/)
+    equal(JSON.parse((await czmqDevice([...args, '--json', '-f', 'name=r0'])).out).ok, false)
     equal((await czmqDevice([...args, '--strict'])).code, 1)
     equal((await czmqDevice([...args, '--strict', '--remark', 'moon'])).code, 0)
   })

@@ -24,7 +24,7 @@ const verdictsOf = (replies: readonly Reply[]) =>
 describe("a user's own driver", () => {
   before(() => {
     driver(OLT)
-    driver({ name: 'olt-with-remarks', extends: OLT.name, remarks: [/^Done/] })
+    driver({ name: 'olt-with-remarks', extends: OLT.name, remarks: [/^OK$/] })
   })
 
   it("answers the questions of its tearDown before the program's rules do", () => {
@@ -42,7 +42,7 @@ describe("a user's own driver", () => {
     })
   })
 
-  it('without remarks keeps ok for all but refused lines, and warns once', () =>
+  it('without remarks has unclear replies that are not ok, and warns of each', () =>
     withScript(SCRIPT, { driver: OLT.name }, async ({ host }) => {
       const warnings = await captureWarnings(async () => {
         const replies = await host.configure(['vlan 1', 'bogus', 'vlan 2'], {
@@ -50,39 +50,39 @@ describe("a user's own driver", () => {
           save: true,
         })
         deepEqual(verdictsOf(replies), [
-          ['vlan 1', true, true],
+          ['vlan 1', false, true],
           ['bogus', false, false],
-          ['vlan 2', true, true],
+          ['vlan 2', false, true],
           ['store', true, false],
         ])
         await host.configure('vlan 3')
       })
-      equal(warnings.length, 1)
+      equal(warnings.length, 3)
       await rejects(host.configure('vlan 4', { onUnclear: 'stop' }), /is unclear/)
     }))
 
   for (const method of ['configure', 'run'] as const)
-    it(`without remarks warns once if the device drops characters of a line from ${method}()`, () => {
+    it(`has an unclear reply for each line from ${method}() whose characters the device drops`, () => {
       const echo: Script['echo'] = (line, console) => console.write(`${line.replace(/[^ -~]/g, '')}\n`)
-      return withScript({ ...SCRIPT, echo }, { driver: OLT.name }, async ({ host }) => {
+      return withScript({ ...SCRIPT, echo }, { driver: 'olt-with-remarks' }, async ({ host }) => {
         if (method === 'run') await host.run('setup')
-        const counts: number[] = []
-        for (const line of ['vlan 1', 'vlan 2 name Büro', 'vlan 3 name Küche']) {
-          const warnings = await captureWarnings(async () =>
-            equal([await host[method](line)].flat()[0]?.ok, true),
-          )
-          counts.push(warnings.filter((each) => each.includes('non-ASCII')).length)
-        }
-        deepEqual(counts, [0, 1, 0])
+        const replies: Reply[] = []
+        await captureWarnings(async () => {
+          for (const line of ['vlan 2 name Büro', 'vlan 3 name Küche', 'vlan 2 name Buero'])
+            replies.push(...[await host[method](line)].flat())
+        })
+        deepEqual(verdictsOf(replies), [
+          ['vlan 2 name Büro', false, true],
+          ['vlan 3 name Küche', false, true],
+          ['vlan 2 name Buero', true, false],
+        ])
       })
     })
 
-  it('with remarks has unclear replies that are not ok', () =>
-    withScript(SCRIPT, { driver: 'olt-with-remarks' }, async ({ host }) => {
-      await captureWarnings(async () =>
-        deepEqual(verdictsOf(await host.configure('vlan 1')), [['vlan 1', false, true]]),
-      )
-    }))
+  it('accepts the replies that it declares as remarks', () =>
+    withScript(SCRIPT, { driver: 'olt-with-remarks' }, async ({ host }) =>
+      deepEqual(verdictsOf(await host.configure('vlan 1')), [['vlan 1', true, false]]),
+    ))
 })
 
 describe('a driver that replaces its inherited modes', () => {

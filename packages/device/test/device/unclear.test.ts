@@ -41,6 +41,13 @@ const PORTFAST = `%Warning: portfast should only be enabled on ports connected t
 %Portfast has been configured on GigabitEthernet0/1 but will only
  have effect when the interface is in a non-trunking mode.`
 
+const NOTICES = `% Login disabled on line 2, until 'password' is set
+% Not all config may be removed and may reappear after reactivating the logical-interface/sub-interfaces
+% IPv4 addresses from all interfaces in VRF guests have been removed
+% Voice VLAN does not exist. Creating vlan 20
+% use 'write' command to make license boot config take effect on next boot
+%Default route without gateway, if not a point-to-point interface, may impact performance`
+
 describe('configure() classifies a reply', () => {
   const cases: Record<string, [driver: string, command: string, reply: string, verdict?: string]> = {
     'as refused: a bad mask on IOS': ['ios', 'line', 'Bad mask /28 for address 192.0.2.64', 'refused'],
@@ -121,12 +128,18 @@ describe('configure() classifies a reply', () => {
       'unclear',
     ],
     'as unclear: unknown text after "end"': ['ios', 'end', 'The moon is full', 'unclear'],
-    'as unclear: unknown text after a commit': [
+    "as ok: unknown text beside a commit's success message": [
       'junos',
       'commit',
       'The moon is full\ncommit complete',
+    ],
+    "as unclear: a probable refusal beside a save's success message": [
+      'ios',
+      'write',
+      '% The moon is full\n[OK]',
       'unclear',
     ],
+    'as ok: notices of IOS that begin with a percent sign': ['ios', 'line', NOTICES],
     'as unclear: unknown text after a save': ['vyos', 'save', 'The moon is full', 'unclear'],
     'as ok: the portfast warning': ['ios', 'line', PORTFAST],
     'as ok: the messages of key generation': [
@@ -152,7 +165,7 @@ describe('configure() classifies a reply', () => {
       outcome,
       verdict === undefined
         ? []
-        : `CommandFailed: ${command === 'configure' ? 'configure terminal' : command} ${verdict}`,
+        : `CommandFailed: ${{ configure: 'configure terminal', write: 'write memory' }[command] ?? command} ${verdict}`,
     )
   })
 })
@@ -161,7 +174,8 @@ describe('an unclear reply that starts with %', () => {
   const outputs = { line: '% The moon is full' }
   const failure = 'CommandFailed: line unclear'
   const cases: Record<string, [driver: string, options: ConfigureOptions, outcome: unknown, last: string]> = {
-    'does not stop configure() from sending the remaining lines': ['ios', {}, ['line unclear'], 'end'],
+    'fails configure() after the remaining lines': ['ios', {}, failure, 'end'],
+    'is accepted as a remark': ['ios', { save: true, remarks: [/moon/] }, [], 'write memory'],
     'prevents saving on IOS': ['ios', { save: true }, failure, 'end'],
     'prevents saving on FRRouting': ['frr', { save: true }, failure, 'end'],
     "does not prevent saving with onUnclear: 'warn'": [
@@ -195,14 +209,13 @@ describe('an unclear reply that starts with %', () => {
       )
     }))
 
-  it('makes the first save() reject, but not the second', () =>
+  it('fails only its own call, which says that the other lines were sent', () =>
     withScript(
       fixedScript(IOS_MODES[0], outputs, IOS_MODES[1]),
       { driver: 'ios' },
       async ({ host, typed }) => {
-        await captureWarnings(() => host.configure('line'))
-        await rejects(host.save(), /"line" is unclear.* Nothing was saved/)
-        equal(typed.includes('write memory'), false)
+        const message = /"line" is unclear.* remarks \(--remark\).* The other lines were sent$/
+        await captureWarnings(() => rejects(host.configure(['line', 'next']), { message, delivered: true }))
         await host.save()
         equal(typed.at(-1), 'write memory')
       },

@@ -17,8 +17,8 @@ export interface Backup {
   /** Lines that indicate that the device has omitted part of the configuration. */
   omissions?: readonly RegExp[]
   /**
-   * Patterns that indicate withheld secrets. They are matched against the command, a line break, and the
-   * whole output.
+   * Patterns that show that the account may not read secrets, which fails the backup. They are matched against
+   * the command, a line break, and the whole output.
    */
   withheld?: readonly RegExp[]
   /** Lines that change on their own, such as timestamps. They are removed from the backup. */

@@ -7,9 +7,6 @@
 import { setTimeout } from 'node:timers/promises'
 import { Context, Push } from 'czmq'
 
-/** About 25 days. A linger of -1 waits for a slow logger only with czmq's native package. */
-const MAX_LINGER_MS = 2 ** 31 - 1
-
 const [
   name = `source-${process.pid}`,
   count = '100',
@@ -35,5 +32,5 @@ async function run(source: string): Promise<void> {
   }
   // Wait until the logger has read every line. With the default linger, process exit would stop waiting for a
   // slow logger after 10 s
-  if (!shutdown.signal.aborted) socket.linger = MAX_LINGER_MS
+  if (!shutdown.signal.aborted) socket.linger = -1
 }

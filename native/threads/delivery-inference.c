@@ -1,7 +1,7 @@
 //  Hands the connections of an unpatched libzmq over to delivery.c. It hooks the library's calls to `close`,
 //  and infers a connection's linger time from its port or path.
 //
-//      noteClosed (endpoint: string, linger: number, type: number)
+//      noteClosed (endpoint: string, linger: number, type: number, isDefault: boolean)
 //          call it before closing a socket of an unpatched libzmq; `endpoint` is ">port" if the socket
 //          connects, "<port" if it binds, or an IPC path
 
@@ -76,7 +76,7 @@ s_get_local_name (int descriptor, struct sockaddr *address, socklen_t *size)
 static linger_policy_t
 s_infer_policy (uint64_t peer, uint64_t own)
 {
-    linger_policy_t policy = { 0, true, false, false };
+    linger_policy_t policy = { .is_inferred = true };
     int64_t since = 0;
     pthread_mutex_lock (&s_mutex);
     for (size_t age = 1; age <= s_closed_count && age <= MAX_CLOSED_ENDPOINTS; age++) {
@@ -117,19 +117,22 @@ s_replace_close (void)
 napi_value
 delivery_note_closed (napi_env env, napi_callback_info info)
 {
-    size_t count = 3;
-    napi_value arguments [3];
+    size_t count = 4;
+    napi_value arguments [4];
     char endpoint [128] = "";
     int32_t linger, type;
     CHECK (napi_get_cb_info (env, info, &count, arguments, NULL, NULL));
     CHECK (napi_get_value_string_utf8 (env, arguments [0], endpoint, sizeof (endpoint), NULL));
     CHECK (napi_get_value_int32 (env, arguments [1], &linger));
     CHECK (napi_get_value_int32 (env, arguments [2], &type));
+    linger_policy_t policy = delivery_create_policy (linger, type);
+    policy.is_inferred = true;
+    CHECK (napi_get_value_bool (env, arguments [3], &policy.is_default));
     pthread_mutex_lock (&s_mutex);
     bool is_first = s_closed_count == 0;
     if (!is_first || linger != 0)
         s_closed [s_closed_count++ % MAX_CLOSED_ENDPOINTS] =
-            (closed_endpoint_t) { s_hash (endpoint [0], endpoint + 1), addon_now (), delivery_create_policy (linger, type, true) };
+            (closed_endpoint_t) { s_hash (endpoint [0], endpoint + 1), addon_now (), policy };
     pthread_mutex_unlock (&s_mutex);
     if (is_first && linger != 0)
         s_replace_close ();

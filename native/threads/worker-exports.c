@@ -12,8 +12,8 @@
 //          returns a context, or -errno
 //      keepShared (address: BigUint64Array)
 //          tracks the context, if any, whose address is in this array when the worker ends
-//      setLinger (address: bigint, linger)
-//          changes the linger of a tracked socket or context
+//      setLinger (address: bigint, linger, mode: number)
+//          changes the linger of a tracked socket or context; `mode` is 0 unless it is a default linger
 //      endContext (context: bigint, linger)
 //          starts terminating a context; returns an id for hasEnded, or 0 if no thread can be started
 //      forget (address: bigint)
@@ -160,13 +160,19 @@ s_keep_shared (napi_env env, napi_callback_info info)
 static napi_value
 s_set_linger (napi_env env, napi_callback_info info)
 {
+    size_t count = 3;
+    napi_value arguments [3];
     instance_t *instance;
     void *address;
-    int32_t linger;
+    int32_t linger, mode;
     CHECK (addon_read_address_and_linger (env, info, &instance, &address, &linger));
+    CHECK (napi_get_cb_info (env, info, &count, arguments, NULL, NULL));
+    CHECK (napi_get_value_int32 (env, arguments [2], &mode));
     tracked_t *tracked = *worker_cleanup_find_link (instance, address);
-    if (tracked)
+    if (tracked) {
         tracked->linger = linger;
+        tracked->linger_mode = mode;
+    }
     return NULL;
 }
 

@@ -8,6 +8,7 @@
 import { waitForCollectedContexts } from '../raw/threads/collected-contexts.ts'
 import { watchExitCauses } from '../raw/threads/exit-cause.ts'
 import { beginExit, mustWaitForServers, waitForServers, waitForWatched } from '../raw/threads/exit-wait.ts'
+import { waitForGlobalContext } from '../raw/threads/linger-ends.ts'
 import type { Pointer } from '../raw/types.ts'
 import { afterExitListeners } from './exit-listener.ts'
 
@@ -67,6 +68,7 @@ function runHooks(code: unknown): void {
   runAndRemove([...hooks], failures)
   runCollectingErrors(waitForWatched, failures)
   runCollectingErrors(waitForCollectedContexts, failures)
+  runCollectingErrors(waitForGlobalContext, failures)
   if (failures.length > 0) throw failures[0]
 }
 

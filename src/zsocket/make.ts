@@ -6,10 +6,11 @@ import { filteredSockets } from '../guards/tcp-only-options.ts'
 import { refuseScheduling } from '../guards/thread-scheduling.ts'
 import { adopt, pointerOf } from '../handles/handle.ts'
 import { globalContext, isGlobalZctx, type Zsocket, zsocketKind } from '../handles/socket-kinds.ts'
-import { canStart } from '../raw/compat/zctx-state.ts'
+import { canStart, contextOf } from '../raw/compat/zctx-state.ts'
 import { C } from '../raw/index.ts'
 import { inheritMessageLimit } from '../raw/io/context-limit.ts'
 import { removeSubscriptionLimit } from '../raw/io/subscriptions.ts'
+import { registerSocket } from '../raw/threads/socket-lingers.ts'
 import { openCzmqSocket } from '../raw/threads/worker-cleanup.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import { type Zctx, zctxKind } from '../zctx/kind.ts'
@@ -25,6 +26,7 @@ export function createSocket(context: Zctx, type: number): Zsocket {
   const pointer = isGlobalZctx(self) ? createGlobal(self, type) : C.zsocket_new(self, type)
   if (!pointer) throw failure('zmq_socket')
   noteStarted(context)
+  registerSocket(pointer, isGlobalZctx(self) ? null : contextOf(self))
   removeSubscriptionLimit(pointer, type)
   forgetPeersOf(pointer)
   filteredSockets.delete(pointer)

@@ -58,6 +58,7 @@ describe('the namespaces', () => {
   it("replace a socket's linger with its context's", async () => {
     const outcome = await runCode(`import { zctx, zmq, zsocket, zstr } from '$src/index.ts'
       const context = zctx.new()
+      zctx.setLinger(context, 0)
       const socket = zsocket.new(context, zmq.PUSH)
       zsocket.setLinger(socket, -1)
       zsocket.connect(socket, 'tcp://127.0.0.1:${await freePort('tcp')}')

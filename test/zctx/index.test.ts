@@ -175,6 +175,7 @@ describe('zctx', () => {
     const outcome = await runCode(`
       import { zctx, zsocket, zstr } from '$src/index.ts'
       const context = zctx.new()
+      zctx.setLinger(context, 0)
       const socket = zsocket.new(context, ${PUSH})
       zsocket.setLinger(socket, -1)
       zsocket.connect(socket, process.env.CZMQ_TEST_ABSENT)

@@ -68,6 +68,12 @@ function emitGetter({ name: space, type, parameter }: Namespace, name: OptionNam
   ].join('')
 }
 
+const LINGER_REMARKS = {
+  zsocket:
+    ' Unless it is set, the socket waits for up to 5 s, but not for an absent peer. `zctx.setLinger` overrides it.',
+  zsock: ' Unless it is set, the socket waits for up to 5 s, but not for an absent peer.',
+}
+
 function emitSetter({ name: space, type, parameter }: Namespace, name: OptionName): string {
   const option: SocketOption = socketOptions[name]
   const argument = toCamelCase(name)
@@ -75,10 +81,7 @@ function emitSetter({ name: space, type, parameter }: Namespace, name: OptionNam
     name === 'connect_rid'
       ? `setRoutingId(${parameter}, pointer(${parameter}), ${argument})`
       : `setOption(pointer(${parameter}), '${name}', ${argument})`
-  const remark =
-    space === 'zsocket' && name === 'linger'
-      ? " In a context from `zctx.new`, the context's linger overrides this option. It is 0 by default; see `zctx.setLinger`."
-      : ''
+  const remark = name === 'linger' ? LINGER_REMARKS[space] : ''
   return [
     formatComment([
       `${describeSetter(name)}${remark}`,

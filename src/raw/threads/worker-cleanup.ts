@@ -8,7 +8,7 @@ import { setErrno } from '../library/errno.ts'
 import { library } from '../library/library.ts'
 import { runJoinable } from '../system/native-threads.ts'
 import { cast, type Pointer } from '../types.ts'
-import { forgetAttachment, markLingerAsChosen, prepareClose } from './attachments.ts'
+import { forgetAttachment, prepareClose } from './attachments.ts'
 import { closeRegisteredSocket } from './thread-end.ts'
 
 /**
@@ -70,10 +70,7 @@ export function openZsock(type: number): Pointer<'zsock_t'> {
 
 /** Destroys a socket from {@link openZsock}. */
 export function closeZsock(socket: Pointer<'zsock_t'>): void {
-  const resolved = native.zsock_resolve(socket) ?? socket
-  // A zsock's linger is 0 by default, so a linger of -1 must have been set by the program
-  markLingerAsChosen(resolved)
-  prepareClose(resolved, 'wait')
+  prepareClose(native.zsock_resolve(socket) ?? socket, 'wait')
   if (!workerAddon()?.closeSocket(socket)) native.zsock_destroy([socket])
 }
 
@@ -122,10 +119,14 @@ export function hasWorkerCleanup(): boolean {
   return workerAddon() !== null
 }
 
-/** Updates the linger that worker cleanup uses for these contexts and sockets. */
-export function setTrackedLinger(addresses: Iterable<Pointer>, linger: number | null): void {
+/**
+ * Updates the linger that worker cleanup uses for these contexts and sockets.
+ *
+ * @param mode - The mode of a default linger, from `default-linger.ts`.
+ */
+export function setTrackedLinger(addresses: Iterable<Pointer>, linger: number | null, mode = 0): void {
   const found = workerAddon()
-  if (found) for (const each of addresses) found.setLinger(each, linger)
+  if (found) for (const each of addresses) found.setLinger(each, linger, mode)
 }
 
 /**

@@ -2,7 +2,7 @@
 
 import { Command } from '../session/analysis.ts'
 import type { Session } from '../session/session.ts'
-import { InvalidTemplate } from '../target/errors.ts'
+import { type DeviceError, InvalidDriver, InvalidTemplate } from '../target/errors.ts'
 import type { Connection } from './connection.ts'
 import type { CommandOptions } from './options.ts'
 import type { Reply } from './reply.ts'
@@ -11,10 +11,12 @@ import type { Reply } from './reply.ts'
 const HELP_REQUEST = /\S +\?[ \t]*$/m
 const HELP_MESSAGE =
   'A line ends with " ?". The device would print its help, and then run the line without that character. Ask for help in an interactive ssh or telnet client. If the "?" is part of a text, leave out the space'
+const NO_STATUS_MESSAGE =
+  'The shell reports no exit status, so a failed command would count as a success. Use exec(). To do without statuses, use the driver common for a login shell, or set newPrompt: true for the command that starts an inner one'
 
 /** Why a line must not be sent. */
 interface Obstacle {
-  readonly type: typeof InvalidTemplate
+  readonly type: typeof DeviceError
   readonly message: string
 }
 
@@ -22,6 +24,7 @@ interface Obstacle {
  * Runs a command, as far as its lines can be sent safely.
  *
  * @throws InvalidTemplate if a router would run a request for help
+ * @throws InvalidDriver if a shell reports no exit status
  */
 export async function runCommand(
   connection: Connection,
@@ -53,6 +56,9 @@ function findObstacle(
   text: string,
 ): Obstacle | null {
   if (recording) return null
+  if (session.lacksStatus && text.trim() !== '' && !new Command(text).isLeaving)
+    return { type: InvalidDriver, message: NO_STATUS_MESSAGE }
+
   // Other devices, such as projectors, take a "?" literally
   const isRouter = !session.isInShell && (profile.configuration !== null || /# ?$/.test(prompt))
   return isRouter && HELP_REQUEST.test(text) ? { type: InvalidTemplate, message: HELP_MESSAGE } : null

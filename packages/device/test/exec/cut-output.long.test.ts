@@ -110,11 +110,11 @@ describeNeeding(['ssh'], 'exec() with shell: false', () => {
     equal((await host.exec('long', BARE)).stdout.length, LONG_BYTES)
   })
 
-  it('warns if the host hangs up without ending the output', async () => {
+  it("fails if the host hangs up without ending the output, which onError: 'continue' returns", async () => {
     const host = connect(placeOf(await startServer()))
-    const warnings = await captureWarnings(async () => equal((await host.exec('unended', BARE)).text, 'noon'))
-    equal(warnings.length, 1)
-    match(String(warnings), /the output's end may be missing.*'ssh2'/)
+    await rejects(host.exec('unended', BARE), { name: 'CommandFailed', message: /may be cut.* 'continue'/ })
+    const { ok, status, text } = await host.exec('unended', { ...BARE, onError: 'continue' })
+    deepEqual([ok, status, text], [false, null, 'noon'])
   })
 
   it('only warns if the log lacks the number, because another kind of call has logged in', async () => {

@@ -1,14 +1,15 @@
 // Programs that ask for a password or start another shell. Scripts replace su and sudo, because the real
 // programs need user accounts.
 
-import { deepEqual, equal, match } from 'node:assert/strict'
+import { deepEqual, doesNotMatch, equal, rejects } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { accessSync, constants, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { type Device, device, secret } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
+import { withShell } from '../bed/local-shell.ts'
 import { describeNeeding } from '../bed/programs.ts'
-import { captureWarnings } from '../bed/warnings.ts'
 
 /** Returns a program that asks a question, and appends its name and the answer to the file `answers`. */
 const asking = (question: string, rest = '', seconds = 50) =>
@@ -104,21 +105,40 @@ for (const shell of ['bash --norc', 'dash', 'zsh -f'])
     })
   })
 
-describeNeeding(['script'], 'a shell that refuses the setup', () => {
-  it('causes one warning that statuses are missing', async () => {
-    const folder = testFolder()
-    const program = join(folder.path, 'menu')
-    writeFileSync(program, `while printf 'web1$ '; read -r line; do [ "$line" ] && echo no; done\n`)
-    const host = device({ url: `local:///usr/bin/env bash ${program}`, driver: 'linux' })
-    try {
-      const warnings = await captureWarnings(async () => {
-        for (const command of ['false', 'true']) equal((await host.run(command)).status, null)
-      })
-      equal(warnings.length, 1)
-      match(warnings.join(), /has not reported an exit status/)
-    } finally {
-      await host.close()
-      folder.remove()
-    }
+describeNeeding(['bash', 'script'], 'a shell that reports no status', () => {
+  const folder = freshFolder()
+  const menu = `#!/bin/sh\nwhile printf 'web1$ '; read -r line && [ "$line" != exit ]; do [ "$line" ] && echo no; done\n`
+  const refusal = { name: 'InvalidDriver', message: /no exit status.* common.* newPrompt/, delivered: false }
+
+  it('gets no command at the login, except with the driver common, or in a replay', async () => {
+    const [program, transcript] = [join(folder(), 'menu'), join(folder(), 'transcript')]
+    writeFileSync(program, menu)
+    const url = `local:///usr/bin/env bash ${program}`
+    await using host = device({ url, driver: 'linux' })
+    await rejects(host.run('false'), refusal)
+
+    await using plain = device(url)
+    plain.record(transcript)
+    equal(await plain('false'), 'no')
+    await plain.close()
+
+    await using replayed = device({ url: `replay://${transcript}`, driver: 'linux' })
+    equal(await replayed('false'), 'no')
   })
+
+  it('gets only exit after su, unless su has newPrompt', () =>
+    withShell('bash', { su: menu }, async ({ host, read }) => {
+      await host('su - menu')
+      await rejects(host('backup'), refusal)
+      await host('exit')
+      await rejects(host('su - menu\nbackup'), { ...refusal, delivered: true })
+      await host('exit')
+      doesNotMatch(read('transcript'), /> backup/)
+
+      await host('su - menu', { newPrompt: true })
+      equal(await host('backup'), 'no')
+      await host('exit')
+      await host('su - menu')
+      await rejects(host('backup'), refusal)
+    }))
 })

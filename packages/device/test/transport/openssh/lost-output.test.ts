@@ -1,4 +1,5 @@
 import { equal } from 'node:assert/strict'
+import type { LostOutput } from '../../../src/transport/multiplexer.ts'
 import { countLostBytes } from '../../../src/transport/openssh/lost-output.ts'
 
 const START = 'debug1: channel 2: new session [client-session] (inactive timeout: 0)'
@@ -9,7 +10,7 @@ const FREE = 'debug1: channel 2: free: client-session, nchannels 1'
 const status = (output: string, stderr = 0, channel = 2) =>
   `  #${channel} client-session (t4 [session] r0 i3/0 o${output} e[write]/${stderr} fd -1/8/9 sock -1 cc 1)`
 
-const logs: Record<string, readonly [lines: readonly string[], lost: number | null]> = {
+const logs: Record<string, readonly [lines: readonly string[], lost: LostOutput]> = {
   'a channel that was closed': [[START, FREE], 0],
   'an output that was closed before the exit': [
     [START, 'debug2: channel 2: output drain -> closed', EXIT, FREE],
@@ -21,7 +22,7 @@ const logs: Record<string, readonly [lines: readonly string[], lost: number | nu
     ['debug1: channel 2: new [client-session]', EXIT, '  #2 client-session (t4 r0 i3/0 o1/700 fd -1/8 cc 1)'],
     700,
   ],
-  'an output that the host has not ended': [[START, EXIT, status('0/0'), FREE], null],
+  'an output that the host has not ended': [[START, EXIT, status('0/0'), FREE], 'unended'],
   'a lower log level': [[START, EXIT, FREE], null],
   'a master that was killed': [[START], null],
   'an earlier session with the same number': [[START, FREE, START, EXIT, status('1/700')], 700],

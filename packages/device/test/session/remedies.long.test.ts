@@ -1,4 +1,4 @@
-// Follows the advice of the warnings about scripts, in each shell.
+// Follows the advice of the messages about scripts, in each shell.
 
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
@@ -11,12 +11,12 @@ const SHELLS = ['bash', 'zsh', 'fish', 'tcsh']
 const PROGRAMS = [...SHELLS, 'dash', 'script']
 
 interface Remedy {
-  readonly warning: string
+  readonly advice: string
   readonly shell: string
   readonly script: string
 }
 
-/** Runs `work` in an inner shell. Each call has a new device, because a device emits these warnings only once. */
+/** Runs `work` in an inner shell. Each call has a new device, because a device emits the warning only once. */
 function withInnerShell(shell: string, work: (local: LocalShell) => Promise<unknown>): Promise<string[]> {
   return captureWarnings(() =>
     withShell('dash', {}, async (local) => {
@@ -27,34 +27,36 @@ function withInnerShell(shell: string, work: (local: LocalShell) => Promise<unkn
   )
 }
 
-/** Runs a script in the way that the warning advises for the shell. */
-function runAsAdvised({ host, home }: LocalShell, { warning, shell, script }: Remedy): Promise<Reply> {
-  const [, shellsWithFile = ''] = /In ([\w ]+), run it from a file/.exec(warning) ?? []
+/** Runs a script in the way that the message advises for the shell. */
+function runAsAdvised({ host, home }: LocalShell, { advice, shell, script }: Remedy): Promise<Reply> {
+  const [, shellsWithFile = ''] = /In ([\w ]+), run it from a file/.exec(advice) ?? []
   if (shellsWithFile.split(' or ').includes(shell)) {
     writeFileSync(`${home}/steps`, `${script}\n`)
     return host.run(`${shell} steps`)
   }
-  match(warning, /Put .* in parentheses/)
+  match(advice, /[Pp]ut .* in parentheses/)
   return host.run(`(\n${script}\n)`)
 }
 
 describeNeeding(
   PROGRAMS,
-  'the remedy of CZMQ_DEVICE_SHELL_ENDED keeps the inner shell, and the guard:',
+  'the remedy for an inner shell that has ended keeps that shell, and the guard:',
   () => {
     const script = 'echo before\ntest -d missing || exit 1\necho after'
     const isInOuterShell = async ({ host }: LocalShell) => (await host.run('echo $level')).text === 'outer'
 
     for (const shell of SHELLS)
       it(shell, async () => {
-        const [warning = ''] = await withInnerShell(shell, async (local) => {
+        let advice = ''
+        await withInnerShell(shell, async (local) => {
           await local.host.run(script)
+          advice = await local.host('true').catch(String)
           equal(await isInOuterShell(local), true)
         })
-        match(warning, /has ended an inner shell/)
+        match(advice, /has ended an inner shell/)
 
         const later = await withInnerShell(shell, async (local) => {
-          const { text, status } = await runAsAdvised(local, { warning, shell, script })
+          const { text, status } = await runAsAdvised(local, { advice, shell, script })
           deepEqual([text, status, await isInOuterShell(local)], ['before', 1, false])
         })
         deepEqual(later, [])
@@ -71,11 +73,11 @@ describeNeeding(PROGRAMS, "the remedy of CZMQ_DEVICE_MIXED_OUTPUT gives exactly 
 
   for (const shell of SHELLS)
     it(shell, async () => {
-      const [warning = ''] = await withInnerShell(shell, ({ host }) => host(buildScript('seq 200 >log')))
-      match(warning, /A background job may have printed/)
+      const [advice = ''] = await withInnerShell(shell, ({ host }) => host(buildScript('seq 200 >log')))
+      match(advice, /A background job may have printed/)
 
       const later = await withInnerShell(shell, async (local) => {
-        const { text, status } = await runAsAdvised(local, { warning, shell, script: buildScript('seq 200') })
+        const { text, status } = await runAsAdvised(local, { advice, shell, script: buildScript('seq 200') })
         deepEqual([text.split('\n').filter((line) => !isJobNotice(line)), status], [numbers, 0])
       })
       deepEqual(later, [])

@@ -4,13 +4,14 @@ import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { existsSync, writeFileSync } from 'node:fs'
 import { isLinux } from '../../../../test/helpers/linux.ts'
 import { until } from '../../../../test/helpers/until.ts'
-import { type Device, device } from '../../src/index.ts'
+import { type Device, device, Inventory } from '../../src/index.ts'
+import { startAgentFor } from '../bed/agent.ts'
 import { withShell } from '../bed/local-shell.ts'
 import { describeNeeding } from '../bed/programs.ts'
 import { itConcurrently } from '../bed/scripted.ts'
-import { captureWarnings } from '../bed/warnings.ts'
 
 const PROGRAMS = ['bash', 'dash', 'zsh', 'fish', 'tcsh', 'busybox', 'script', 'perl']
+const LOST_SHELL = { name: 'ConnectionLost', message: /has ended an inner shell/, delivered: false }
 const SHELLS = { bash: 'bash', dash: 'dash', zsh: 'zsh', fish: 'fish', tcsh: 'tcsh', busybox: 'busybox sh' }
 /**
  * A daemon that restores the default action of SIGHUP, as Node.js does. It exits once the file `asked`
@@ -28,41 +29,78 @@ describeNeeding(PROGRAMS, 'a script ends with its inner shell:', () => {
           await each('level=outer')
           await each(inner)
           equal(await each('echo first\ntest -d / && exit 0\necho second'), 'first')
+          await rejects(each('echo $level'), LOST_SHELL)
           equal(await each('echo $level'), 'outer')
         }
-        match(String(await captureWarnings(() => check(host))), /has ended an inner shell/)
+        await check(host)
         await using replayed = device(`replay://${home}/transcript`)
-        await captureWarnings(() => check(replayed))
+        await check(replayed)
       }),
     )
 
   it("after fish's `and exit 0`", () =>
     withShell('fish', {}, async ({ host }) => {
       const script = 'cd /; and fish\necho first\ntest -d /; and exit 0\necho second'
-      await captureWarnings(async () => match(await host(script), /first$/))
+      match(await host(script), /first$/)
     }))
 
-  for (const [script, text, warningCount] of [
-    ['exit\necho $level', 'outer', 0],
-    ['dash\nexit\necho $level', 'inner', 0],
-    ['test -d / && exit\necho $level', '', 1],
-    ['exit 0', '', 0],
-    ['dash\necho in\nexit 0\necho $level', 'in\ninner', 0],
-    ['dash\necho in && exit\necho $level', 'in\ninner', 1],
-    ['dash\ntrue && exit 0\necho $level', '', 1],
-    ['exit 0\necho $level', '', 1],
-    ['if true; then\nexit\nfi\necho $level', '', 1],
-    ['finish() { exit 0; }\nfinish\necho $level', '', 1],
-    ['exec echo last\necho $level', 'last', 1],
-    ['set -e\nfalse\necho $level', '', 1],
-    ['(exit 0)\necho $level', 'inner', 0],
+  for (const [script, text, isLost] of [
+    ['exit\necho $level', 'outer', false],
+    ['dash\nexit\necho $level', 'inner', false],
+    ['test -d / && exit\necho $level', '', true],
+    ['exit 0', '', false],
+    ['dash\necho in\nexit 0\necho $level', 'in\ninner', false],
+    ['dash\necho in && exit\n', 'in', true],
+    ['dash\ntrue && exit 0\necho $level', '', true],
+    ['exit 0\necho $level', '', true],
+    ['if true; then\nexit\nfi\necho $level', '', true],
+    ['finish() { exit 0; }\nfinish\necho $level', '', true],
+    ['exec echo last\necho $level', 'last', true],
+    ['set -e\nfalse\necho $level', '', true],
+    ['(exit 0)\necho $level', 'inner', false],
   ] as const)
     it(`prints ${JSON.stringify(text)} for ${JSON.stringify(script)}`, () =>
       withShell('dash', {}, async ({ host }) => {
         await host('level=outer\nbash\nlevel=inner')
-        const warnings = await captureWarnings(async () => equal((await host.run(script)).text, text))
-        equal(warnings.length, warningCount)
+        equal((await host.run(script)).text, text)
+        if (isLost) await rejects(host('true'), LOST_SHELL)
+        await host('true')
       }))
+
+  it('fails if it has started that shell, and has lines left that may be meant for the outer one', () =>
+    withShell('dash', {}, async ({ host }) => {
+      await host('level=outer')
+      await rejects(host.run('dash\ntrue && exit\ntouch ran'), /exit on a line of its own/)
+      await rejects(host('touch ran'), LOST_SHELL)
+      equal(await host('dash\ntrue\nexit\ntest ! -e ran && echo $level'), 'outer')
+    }))
+
+  it('goes on in the outer shell after open()', () =>
+    withShell('dash', {}, async ({ host }) => {
+      await host('level=outer\ndash\ntrue && exit')
+      await host.open()
+      equal(await host('echo $level'), 'outer')
+    }))
+
+  it("fails its caller's next command, even if another caller comes first", async () => {
+    const inventory = Inventory.of([{ name: 'host', url: 'local:///usr/bin/env dash', driver: 'linux' }])
+    await using host = inventory.get('host')
+    await host('dash')
+    await host('true && exit 0')
+    for await (const { value } of inventory.run((each) => each('echo other'))) equal(value, 'other')
+    await rejects(host('true'), LOST_SHELL)
+  })
+
+  it('fails the next command through an agent', async () => {
+    const { host, stop } = await startAgentFor({ url: 'local:///usr/bin/env dash', driver: 'linux' })
+    try {
+      await host('dash\ntrue && exit 0')
+      await rejects(host('true'), LOST_SHELL)
+      equal(await host('echo on'), 'on')
+    } finally {
+      await stop()
+    }
+  })
 })
 
 describeNeeding(PROGRAMS, 'after an inner shell has ended, commands work as before in', () =>

@@ -62,18 +62,21 @@ describe('the last line at a timeout', () => {
   })
 })
 
-describeNeeding(['bash', 'script'], 'a script that waits for input ends in Timeout,', () =>
-  itConcurrently<readonly [questions: string, message: RegExp, answers: string]>(
-    {
-      'without a return at a menu': ["'1) Replace\\n2) Cancel\\nsetup> '", /ms$/, ''],
-      'without a return at a sentence': ["'Name of the new site> '", /ms$/, ''],
-      'which reports the return at a line like a prompt': ["'site> '", /a return was typed/, 'answered\n'],
-      'without a second return': ["'site> ' 'Erase all? '", /a return was typed/, 'answered\n'],
-    },
-    ([questions, message, answers]) =>
-      withShell('bash', FILES, async ({ host, read }) => {
-        await rejects(host(`sh ask ${questions}`, { timeout: 4000 }), { name: 'Timeout', message })
-        equal(read('answers'), answers)
-      }),
-  ),
+describeNeeding(
+  ['bash', 'script'],
+  'a script that waits for input ends in Timeout, and gets no answer,',
+  () =>
+    itConcurrently<readonly [questions: string, message: RegExp]>(
+      {
+        'at a menu': ["'1) Replace\\n2) Cancel\\nsetup> '", /ms$/],
+        'at a sentence': ["'Name of the new site> '", /ms$/],
+        'at a line like a prompt, for which the error names newPrompt': ["'site> '", /set newPrompt: true/],
+      },
+      ([questions, message]) =>
+        withShell('bash', FILES, async ({ host, read }) => {
+          await rejects(host(`sh ask ${questions}`, { timeout: 4000 }), { name: 'Timeout', message })
+          equal(await host('echo next'), 'next')
+          equal(read('answers'), '')
+        }),
+    ),
 )

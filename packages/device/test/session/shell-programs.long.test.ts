@@ -95,12 +95,12 @@ for (const shell of ['bash --norc', 'dash', 'zsh -f'])
       }
     })
 
-    it('a program under sudo is awaited to its end, unless it is a known client with a prompt', async () => {
+    it('a program under sudo is awaited to its end, unless the call has newPrompt', async () => {
       for (const command of ['sudo -uroot slow -s', 'sudo -i slow', 'sudo -iu postgres psql -c vacuum']) {
         const { text, status } = await host.run(command)
         deepEqual([text, status], ['Stopping... stopped', 4], command)
       }
-      await host('sudo -i -u postgres psql -d shop')
+      await host('sudo -i -u postgres psql -d shop', { newPrompt: true })
       equal(await host('select 1;'), '1 row')
     })
   })

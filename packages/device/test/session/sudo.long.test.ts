@@ -1,11 +1,10 @@
 // Scripts replace su and sudo, because the real programs need user accounts.
 
-import { deepEqual, equal, match, rejects } from 'node:assert/strict'
+import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { device, secret } from '../../src/index.ts'
 import { withShell } from '../bed/local-shell.ts'
 import { describeNeeding } from '../bed/programs.ts'
 import { itConcurrently } from '../bed/scripted.ts'
-import { captureWarnings } from '../bed/warnings.ts'
 
 /**
  * A replacement for sudo. Like the real `sudo -S`, it prints its question even if it reads the password from
@@ -153,13 +152,14 @@ describeNeeding(['bash', 'script'], 'a command times out, and nothing is typed,'
   ),
 )
 
-describeNeeding(['bash', 'script'], 'an unknown prompt after "sudo -i PROGRAM" or "bash SCRIPT"', () => {
-  it('is accepted instead of a timeout, with a warning', async () => {
-    const enter = (command: string) =>
-      withShell('bash', FILES, async ({ host }) =>
-        deepEqual([await host(command, TIMEOUT), await host('select')], ['', 'got select']),
-      )
-    const warnings = await captureWarnings(() => Promise.all(['sudo -i console', 'bash console'].map(enter)))
-    match(warnings.join(), /newPrompt.*newPrompt/)
-  })
-})
+describeNeeding(
+  ['bash', 'script'],
+  'an unknown prompt is accepted only with newPrompt, which the Timeout names:',
+  () =>
+    itConcurrently({ 'sudo -i PROGRAM': 'sudo -i console', 'bash SCRIPT': 'bash console' }, (command) =>
+      withShell('bash', FILES, async ({ host }) => {
+        await rejects(host(command, TIMEOUT), { name: 'Timeout', message: /set newPrompt: true/ })
+        deepEqual([await host(command, { newPrompt: true }), await host('select')], ['', 'got select'])
+      }),
+    ),
+)

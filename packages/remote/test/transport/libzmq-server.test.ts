@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { Dealer } from 'czmq'
+import { setImmediate } from 'node:timers/promises'
+import { Dealer, Context as SocketContext } from 'czmq'
+import { runCode } from '../../../../test/helpers/child.ts'
 import { until } from '../../../../test/helpers/until.ts'
-import { current } from '../../src/index.ts'
-import { DEFAULT_HEARTBEAT } from '../../src/transport/heartbeat.ts'
-import { LibzmqServerSocket } from '../../src/transport/libzmq/server.ts'
+import { current, invoke } from '../../src/index.ts'
 import { useFixtures } from '../helpers/fixtures.ts'
 
 describe("a daemon's libzmq socket", () => {
-  const { also, daemon: start, context } = useFixtures()
+  const { daemon: start, context } = useFixtures()
 
   it('serves other clients after a client has left with unread calls, whose signals wait for linger', async () => {
     const daemon = await start({ address: 'inproc://departures', linger: 600_000, grace: 0 })
@@ -39,27 +39,27 @@ describe("a daemon's libzmq socket", () => {
     assert.equal(signals[0]?.aborted, false)
   })
 
-  it('warns with the cause when an error stops its receive loop', async () => {
-    const socket = also(
-      await LibzmqServerSocket.listen({
-        addresses: ['tcp://127.0.0.1:*'],
-        legacyAddress: undefined,
-        heartbeat: DEFAULT_HEARTBEAT,
-        maxMessageSize: -1,
-        context: undefined,
-      }),
+  it('ends the process with the cause when an error stops its receive loop', async () => {
+    const { code, stderr } = await runCode(`import { Daemon } from '@czmq/remote'
+      import { context, Router } from 'czmq'
+      Router.prototype.consume = () => Promise.reject(new Error('out of order'))
+      await Daemon.start({ address: 'tcp://127.0.0.1:*', context })`)
+    assert.equal(code, 1)
+    assert.match(
+      stderr,
+      /tcp:\/\/127\.0\.0\.1:\d+ has stopped receiving, and must be restarted: .*out of order/,
     )
-    const cause = new Error('out of order')
-    const served = socket.serve(() => {
-      throw cause
-    })
-    const warned = once(process, 'warning')
-    const dealer = also(new Dealer({ linger: 0 }))
-    dealer.connect(socket.addresses[0] ?? '')
-    await dealer.send(['', 'PING'])
-    await served
-    const [warning] = (await warned) as [Error]
-    assert.deepEqual([warning.name, warning.cause], ['DaemonWarning', cause])
-    assert.match(warning.message, /tcp:\/\/127\.0\.0\.1:\d+ has stopped receiving.*out of order/)
+  })
+
+  it('throws nothing when its context is closed', async () => {
+    const sockets = new SocketContext()
+    const daemon = await start({ context: sockets })
+    daemon.provide('com.foo.it', { get: () => 1 })
+    await using com = context()
+    assert.equal(await invoke(com.connect(daemon.address, 'com.foo.it'), 'get'), 1)
+
+    sockets.close()
+    await daemon.close()
+    await setImmediate()
   })
 })

@@ -6,7 +6,7 @@ const people = new TokenAuthenticator({
 })
 await using daemon = await Daemon.start({
   address: 'tcp://127.0.0.1:*',
-  authentication: { policy: 'required', validate: (token) => people.validate(token) },
+  authentication: { validate: (token) => people.validate(token) },
 })
 daemon.provide(people)
 daemon.provide('com.foo.desk', { who: () => `${current().user?.name}, ${current().user?.roles}` })

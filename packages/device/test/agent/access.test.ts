@@ -87,16 +87,16 @@ describeOnLinux('access to an agent', () => {
       equal((await listWarnings(createFolder(0o755), 0, options)).length, count, JSON.stringify(options))
   })
 
-  it('needs a token if nothing else protects it, unless a policy is set', async () => {
+  it('needs a token with authentication, unless the policy is optional', async () => {
     const certificate = Certificate.generate()
     const authentication = { validate: (name: string) => (name === 'ada' ? { name, roles: [] } : null) }
     const address = 'tcp://127.0.0.1:*'
     for (const [mode, options, isOpen] of [
       [0o700, { address }, false],
       [0o755, {}, false],
-      [0o700, {}, true],
-      [0o700, { address, insecure: true }, true],
-      [0o700, { address, rules: [{ allow: 'call' }] }, true],
+      [0o700, {}, false],
+      [0o700, { address, insecure: true }, false],
+      [0o700, { address, rules: [{ allow: 'call' }] }, false],
       [0o700, { address, authentication: { ...authentication, policy: 'optional' } }, true],
     ] as const)
       await captureWarnings(async () => {

@@ -109,7 +109,7 @@ describe('a proxy tells attributes from methods', () => {
 
   it('only if the rules let the caller read the attribute', async () => {
     const daemon = await start({
-      authentication: { validate: (name) => ({ name, roles: [] }) },
+      authentication: { policy: 'optional', validate: (name) => ({ name, roles: [] }) },
       rules: [
         { allow: 'call', users: ['owner'] },
         { allow: 'call', users: ['guest'], names: ['*.total'] },

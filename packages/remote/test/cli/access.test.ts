@@ -27,21 +27,13 @@ describe('the access flags of czmq-remote', () => {
     return / at (\S*[^\s,:])/.exec(text)?.[1] ?? assert.fail(text)
   }
 
-  it("set a service's policy, authenticator and rules", async () => {
+  it("set a service's authenticator and rules, and then require tokens", async () => {
     const people = new TokenAuthenticator({ verify: (name) => ({ name, roles: [] }) })
     const { token } = await people.authenticate('ada', '')
     const authenticator = await daemon()
     authenticator.provide(people)
     const rules = JSON.stringify([{ allow: 'call', names: ['*.who'] }])
-    const address = await serve(
-      'echo',
-      '--policy',
-      'required',
-      '--authenticator',
-      authenticator.address,
-      '--rules',
-      rules,
-    )
+    const address = await serve('echo', '--authenticator', authenticator.address, '--rules', rules)
     const echo = context().connect(address, 'org.czmq.echo')
     await invoke(echo, 'who', [], { token })
     await assert.rejects(invoke(echo, 'who'), /needs a token/)

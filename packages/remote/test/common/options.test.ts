@@ -197,7 +197,7 @@ describe('options that are null', () => {
       }
     }
     provides('com.foo.secret', { authentication: 'required' })(Secret, {} as ClassDecoratorContext)
-    const authentication = { validate: () => null }
+    const authentication = { policy: 'optional', validate: () => null } as const
     const daemon = also(await Daemon.start({ address: ADDRESS, authentication }))
     daemon.provide('com.foo.secret', Secret, { methods: { one: {} }, authentication: null as never })
     const secret = also(new Context(LONG_TIMEOUTS)).connect<Secret>(daemon.address, 'com.foo.secret')

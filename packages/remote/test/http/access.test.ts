@@ -39,7 +39,7 @@ describe('the HTTP gateway', () => {
       service: '/both',
       metrics: true,
       data: { [TABLES]: 'com.hidden' },
-      authentication: { validate: (name) => ({ name, roles: [] }) },
+      authentication: { policy: 'optional', validate: (name) => ({ name, roles: [] }) },
       rules: [{ allow: 'call', users: ['ada'] }, { deny: 'call', names: ['*.who'] }, { allow: 'call' }],
     })
     both.provide('com.foo.shop', { who: () => current().user?.name })

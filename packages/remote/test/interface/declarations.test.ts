@@ -41,7 +41,7 @@ describe('a subclass of a service class', () => {
   let daemon: Daemon
 
   beforeEach(async () => {
-    daemon = await start({ authentication: { validate: () => null } })
+    daemon = await start({ authentication: { policy: 'optional', validate: () => null } })
   })
 
   @provides('com.foo.accounts', { authentication: 'required', version: '1.4', data: { owner: 'ada' } })
@@ -277,7 +277,7 @@ describe('a decorator above or below @method', () => {
     ) => (new () => { price(): number })[]
     const [Stock, Replaced] = make(logged, method, provides)
     assert(Stock && Replaced)
-    const daemon = await start({ authentication: { validate: () => null } })
+    const daemon = await start({ authentication: { policy: 'optional', validate: () => null } })
     daemon.provide('com.foo.stock', Stock)
     daemon.provide(Replaced)
     const com = context()

@@ -79,7 +79,7 @@ describe('names and roles in certificates', () => {
     const as = await asked({
       clients: [ada],
       handshake: () => void comers.push(current().user),
-      authentication: { validate: (name) => ({ name, roles: [] }) },
+      authentication: { policy: 'optional', validate: (name) => ({ name, roles: [] }) },
     })
     const com = as(ada)
     assert.deepEqual(await com.who(), user)

@@ -180,7 +180,7 @@ describe('access control', () => {
         password === 'x' ? { name, roles: name === 'bob' ? ['trader'] : [] } : null,
     })
     const made = await daemon({
-      authentication: { validate: (token) => people.validate(token) },
+      authentication: { policy: 'optional', validate: (token) => people.validate(token) },
       rules: [
         { allow: 'call', names: ['org.pycom.authenticator.*'] },
         { allow: 'call', roles: ['trad*'] },
@@ -271,7 +271,7 @@ describe('at a daemon with rules,', () => {
 
   it('an interface that is denied to certain callers stays denied on a returned instance', async () => {
     const { vault } = await serve({
-      authentication: { validate: (name) => ({ name, roles: ['guest'] }) },
+      authentication: { policy: 'optional', validate: (name) => ({ name, roles: ['guest'] }) },
       rules: [
         { allow: 'call', names: ['*.open'] },
         { deny: 'call', roles: ['guest'], names: ['com.foo.vault.*'] },

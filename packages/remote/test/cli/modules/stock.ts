@@ -35,6 +35,7 @@ export const interfaces: Record<string, object> = {
 
 export const daemonOptions: Partial<DaemonOptions> = {
   authentication: {
+    policy: 'optional',
     validate: (token) => {
       if (token !== 'good') throw new AccessDenied('no')
       return { name: 'ada', roles: [] }

@@ -24,8 +24,46 @@ describe('security', () => {
       })
     const open = await start({ address: 'tcp://0.0.0.0:*', insecure: true })
     assert.match(open.address, /^tcp:\/\/0\.0\.0\.0:\d+$/)
-    const secure = await start({ address: 'tcp://0.0.0.0:*', certificate: service })
-    assert.match(secure.address, /^tcp:\/\/0\.0\.0\.0:\d+$/)
+  })
+
+  describe('with a certificate, on a public address,', () => {
+    const options = { address: 'tcp://0.0.0.0:*', certificate: service }
+    const isRefused = {
+      name: 'ConfigurationError',
+      message: /could call tcp:\/\/0\.0\.0\.0:\*\. Set clients/,
+    }
+    const validate = () => null
+    const locally = ({ address }: { address: string }): string =>
+      `${address.replace('0.0.0.0', '127.0.0.1')}#${service.publicKey}`
+
+    it('nothing starts that would accept every key', async () => {
+      await assert.rejects(Daemon.start(options), isRefused)
+      await assert.rejects(Nameserver.start(options), isRefused)
+      await assert.rejects(start({ certificate: service, legacyAddress: options.address }), isRefused)
+      await assert.rejects(start({ ...options, authentication: { validate, policy: 'optional' } }), isRefused)
+    })
+
+    for (const [title, more, outcome] of [
+      ['clients', { clients: [ada] }, 'AccessDenied'],
+      ['rules', { rules: [] }, 'AccessDenied'],
+      ['a handshake', { handshake: () => assert.fail() }, 'RemoteError'],
+      ['tokens', { authentication: { validate } }, 'AccessDenied'],
+      ["clients: '*'", { clients: '*' }, 'served'],
+      ['insecure', { insecure: true }, 'served'],
+    ] as const)
+      it(`a daemon starts with ${title}, and an unknown key gets: ${outcome}`, async () => {
+        const daemon = await start({ ...options, ...more })
+        daemon.provide('com.foo.it', { get: () => 'served' })
+        const proxy = context().connect<{ get(): string }>(locally(daemon), 'com.foo.it')
+        assert.equal(await proxy.get().catch((error: Error) => error.name), outcome)
+      })
+
+    it('a nameserver starts with its own rules', async () => {
+      const names = also(await Nameserver.start({ ...options, rules: [{ allow: 'lookup' }] }))
+      const com = context({ nameserver: locally(names) })
+      assert.deepEqual(await com.list(), [])
+      await assert.rejects(com.nameserver().register(locally(names), [], '/a'), AccessDenied)
+    })
   })
 
   it('restricting access by client key requires a certificate', async () => {
@@ -227,7 +265,7 @@ describe('security', () => {
   })
 
   it('a daemon on a public address sends no stack traces', async () => {
-    const daemon = await start({ address: 'tcp://0.0.0.0:*', certificate: service })
+    const daemon = await start({ address: 'tcp://0.0.0.0:*', certificate: service, clients: '*' })
     daemon.provide('com.foo.fails', {
       fail: () => {
         throw new TypeError('wrong')

@@ -7,6 +7,7 @@ import { isError } from '../common/realms.ts'
  */
 const FLAGS_BY_MESSAGE: readonly (readonly [RegExp, string])[] = [
   [/insecure: true/, '--certificate or --insecure'],
+  [/Set clients to/, '--clients or --rules'],
   [/Set advertise/, '--advertise'],
   [/option clients/, '--clients with --certificate'],
   [/option authentication/, '--policy or --authenticator'],

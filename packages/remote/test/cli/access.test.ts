@@ -69,6 +69,16 @@ describe('the access flags of czmq-remote', () => {
     )
   })
 
+  it('are needed beside a certificate if other machines can connect', async () => {
+    const file = `${folder()}/service`
+    await start('keygen', file)
+    for (const command of ['echo', 'ns']) {
+      const args = [command, '-a', 'tcp://0.0.0.0:*', '--certificate', file]
+      assert.match(await start(...args), /knows the public key.*\(use --clients or --rules\)$/m)
+      await serve(...args, '--clients', '*')
+    }
+  })
+
   it('set the key and the names of both gateways', async () => {
     const { address: nameserver } = also(await Nameserver.start({ address: ANY_PORT }))
     const service = await daemon({ nameserver })

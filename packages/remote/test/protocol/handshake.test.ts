@@ -1,37 +1,66 @@
 import assert from 'node:assert/strict'
-import { runAndListWarnings } from '../helpers/child-warnings.ts'
+import { setImmediate } from 'node:timers/promises'
+import { type ClientHandshake, invoke, type ServerHandshake } from '../../src/index.ts'
+import { PyroClient, PyroGateway } from '../../src/pyro.ts'
+import { TestBed } from '../../src/testing.ts'
+import { LONG_TIMEOUTS, useFixtures } from '../helpers/fixtures.ts'
 
-const RETURNED_FALSE =
-  'CZMQ_REMOTE_IGNORED_OPTION: A handshake function returned false, but its peer was accepted. To refuse the peer, throw'
-const RETURNED_PROMISE =
-  "CZMQ_REMOTE_IGNORED_OPTION: The handshake's check returned a promise, but calls do not wait for it. Make it synchronous"
+const NAME = 'com.foo.it'
+const REFUSING_CHECKS: [title: string, check: () => unknown, error: object][] = [
+  ['returns false', () => false, { name: 'AccessDenied', message: /check has returned false for / }],
+  ['is async', async () => true, { name: 'ConfigurationError', message: /Make it synchronous$/ }],
+  ['rejects', () => Promise.reject(new Error('no')), { name: 'ConfigurationError' }],
+]
 
-describe('a handshake function that does not throw', () => {
-  const cases: Record<string, [handshake: string, check: string, warnings: string[]]> = {
-    "once for a daemon's false": ['async () => false', '() => {}', [RETURNED_FALSE]],
-    "once for a check's false": ['() => 1', '() => false', [RETURNED_FALSE]],
-    'once for an async check': ['() => 1', 'async () => {}', [RETURNED_PROMISE]],
-    "of nothing for a daemon's promise, or a check's true": ['async () => 0', '() => true', []],
-  }
-  for (const [title, [handshake, check, warnings]] of Object.entries(cases))
-    it(`accepts the peer, and warns ${title}`, async () => {
-      const lines = await runAndListWarnings(`for (const name of ['first', 'second']) {
-        const proxy = await serve({ get: () => name }, { handshake: ${handshake} }, { handshake: { check: ${check} } })
-        console.log(await proxy.get())
-      }`)
-      assert.deepEqual(lines, ['first', 'second', ...warnings])
+describe('the result of a handshake function', () => {
+  const { also, daemon: start, context } = useFixtures()
+  let callCount = 0
+  const service = { count: () => ++callCount }
+
+  beforeEach(() => {
+    callCount = 0
+  })
+
+  for (const address of ['tcp://127.0.0.1:*', 'inproc://handshake'])
+    it(`refuses a client at ${address} if it is false, and accepts the right data`, async () => {
+      const daemon = await start({ address, handshake: async (password) => password === 'sesame' })
+      daemon.provide(NAME, service)
+      const count = (data: string) =>
+        invoke(context({ handshake: { data } }).connect(daemon.address, NAME), 'count')
+
+      await assert.rejects(count('a guess'), { name: 'AccessDenied', message: /handshake\.data$/ })
+      assert.equal(await count('sesame'), 1)
     })
 
-  it("accepts a Pyro daemon, and warns of a PyroClient's async check", async () => {
-    const lines = await runAndListWarnings(`import { PyroClient, PyroGateway } from '@czmq/remote/pyro'
-      import { TestBed } from '@czmq/remote/testing'
-      const bed = await TestBed.start({ context: { timeout: 60_000, connectTimeout: 60_000 } })
-      bed.daemon.provide('com.foo.it', { get: () => 'served' })
-      await bed.daemon.registered
-      const gateway = await PyroGateway.start({ context: bed.context, port: 0 })
-      const client = new PyroClient({ connectTimeout: 60_000, handshake: { check: async () => {} } })
-      closables.push(client, gateway, bed)
-      console.log(await client.proxy(gateway.uri('com.foo.it')).get())`)
-    assert.deepEqual(lines, ['served', RETURNED_PROMISE])
+  async function connect(handshake: ServerHandshake, client: ClientHandshake): Promise<object> {
+    const daemon = await start({ handshake })
+    daemon.provide(NAME, service)
+    return context({ handshake: client }).connect(daemon.address, NAME)
+  }
+
+  async function connectPyro(handshake: ClientHandshake): Promise<object> {
+    const bed = also(await TestBed.start({ context: LONG_TIMEOUTS }))
+    bed.daemon.provide(NAME, service)
+    await bed.daemon.registered
+    const gateway = also(await PyroGateway.start({ context: bed.context, port: 0 }))
+    return also(new PyroClient({ timeout: 60_000, connectTimeout: 60_000, handshake })).proxy(
+      gateway.uri(NAME),
+    )
+  }
+
+  it('accepts the peer if it is any other value', async () => {
+    for (const result of [undefined, null, 0, '', true])
+      await invoke(await connect(() => result, { check: () => result }), 'count')
+    await invoke(await connectPyro({ check: () => true }), 'count')
+    assert.equal(callCount, 6)
   })
+
+  for (const [title, check, error] of REFUSING_CHECKS)
+    it(`stops the calls of a context and of a PyroClient if check ${title}`, async () => {
+      await assert.rejects(invoke(await connect(() => 1, { check }), 'count'), error)
+      await assert.rejects(invoke(await connectPyro({ check }), 'count'), error)
+      // An unhandled rejection is reported only after the microtasks
+      await setImmediate()
+      assert.equal(callCount, 0)
+    })
 })

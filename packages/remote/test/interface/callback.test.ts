@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { collectWarnings } from '../../../../test/helpers/warnings.ts'
 import { callback } from '../../src/index.ts'
 import { useFixtures } from '../helpers/fixtures.ts'
 
@@ -27,4 +28,26 @@ describe('a method decorated with @callback', () => {
     assert.match(String(seen[0]), /nothing was said/)
     assert.equal(seen.length, 1)
   })
+})
+
+describe("a method's onError", () => {
+  const { daemon: start, context } = useFixtures()
+  const failure = new Error('the disk is full')
+  const fail = (): never => assert.fail('no price')
+
+  for (const [title, onError] of Object.entries({
+    throws: () => assert.fail(failure),
+    rejects: () => Promise.reject(failure),
+  }))
+    it(`only causes a warning if it ${title}`, async () => {
+      const daemon = await start()
+      daemon.provide('com.foo.stock', { fail }, { methods: { fail: { onError } } })
+      const proxy = context().connect<{ fail(): void }>(daemon.address, 'com.foo.stock')
+
+      const warnings = await collectWarnings(() => assert.rejects(async () => proxy.fail(), /no price/))
+      assert.deepEqual(
+        warnings.map(({ code, message }) => [code, message]),
+        [['CZMQ_REMOTE_LOG_FAILED', "onError of method 'fail' has failed: Error: the disk is full"]],
+      )
+    })
 })

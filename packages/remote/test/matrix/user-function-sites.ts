@@ -146,11 +146,11 @@ export const SITES: Record<string, Site> = {
     run: () => endless({ next: async () => fail() }),
     use: (proxy) => readStream(proxy).catch(() => undefined),
   }),
-  onError: synchronous((slip) => ({
+  onError: (slip) => ({
     provide: { methods: { run: { onError: () => slip.now() } } },
     run: fail,
     use: async (proxy) => proxy.run().catch(() => undefined),
-  })),
+  }),
 
   handshake: (slip) => ({ daemon: { handshake: () => slip.now() } }),
   validate: (slip) => ({ daemon: { authentication: { cache: 0, validate: () => slip.now(ADA) } } }),

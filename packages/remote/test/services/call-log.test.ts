@@ -114,20 +114,25 @@ describe('callLog, when its function cannot write to a file', () => {
     return context().connect<Stock>(daemon.address, 'com.foo.stock')
   }
 
-  it('fails a call whose method has run, without a warning, if the function is synchronous', async () => {
-    let runCount = 0
-    const proxy = await serve(append, () => ++runCount)
-    const warnings = await collectWarnings(() => assert.rejects(async () => proxy.price({}), /ENOENT/))
-    assert.deepEqual({ runCount, warnings }, { runCount: 1, warnings: [] })
-  })
+  for (const [kind, log] of Object.entries({
+    synchronous: append,
+    async: async (entry: CallLogEntry) => append(entry),
+  }))
+    it(`only warns if the function is ${kind}, and logs again when the cause is fixed`, async () => {
+      const proxy = await serve(log)
+      const [warning] = await collectWarnings(async () => assert.equal(await proxy.price({}), 42))
+      assert.equal(warning?.code, 'CZMQ_REMOTE_LOG_FAILED')
 
-  it('only warns if the function is async, and logs again when the cause is fixed', async () => {
-    const proxy = await serve(async (entry) => append(entry))
-    const [warning] = await collectWarnings(async () => assert.equal(await proxy.price({}), 42))
-    assert.equal(warning?.code, 'CZMQ_REMOTE_LOG_FAILED')
+      mkdirSync(join(folder(), 'logs'))
+      assert.equal(await proxy.price({}), 42)
+      assert.equal(readFileSync(path(), 'utf8'), 'price\n')
+    })
 
-    mkdirSync(join(folder(), 'logs'))
-    assert.equal(await proxy.price({}), 42)
-    assert.equal(readFileSync(path(), 'utf8'), 'price\n')
+  it("keeps the method's error", async () => {
+    const proxy = await serve(
+      (entry) => append(entry),
+      () => assert.fail('no price'),
+    )
+    await collectWarnings(() => assert.rejects(async () => proxy.price({}), /no price/))
   })
 })

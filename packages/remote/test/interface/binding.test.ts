@@ -153,21 +153,29 @@ describe('the arguments of a call', () => {
     }
   })
 
-  it('do not include unknown query fields of a request with a body; the x-czmq-ignored header lists those fields', async () => {
-    const response = await send('store?_=123&nmae=x&%ff%0a=%', new Uint8Array(1))
-    assert.equal(await response.json(), '1 bytes as unnamed')
-    assert.equal(response.headers.get('x-czmq-ignored'), '_, nmae, %EF%BF%BD%0A')
+  it('are rejected if the query has an unknown field, except a cache buster', async () => {
+    for (const [query, message] of Object.entries({
+      'nmae=x': /no argument 'nmae'; did you mean 'name'\?/,
+      't=123': /no argument 't'\. Remove it from the query, or name it '_'/,
+      '%ff%0a=%': /has no argument/,
+    })) {
+      const response = await send(`store?${query}`, new Uint8Array(1))
+      assert.equal(response.status, 400)
+      assert.match(await response.text(), message)
+    }
+    assert.equal(await post('store?_=123&name=x', new Uint8Array(1)), '1 bytes as x')
+    assert.deepEqual(await post('search?query=a&_=123', new URLSearchParams()), ['a', 10, 1])
   })
 
   it('are rejected if one is missing or invalid', async () => {
     for (const args of [[], {}])
       await assert.rejects(invoke(proxy, 'search', args), /requires argument 'query'/)
     await assert.rejects(invoke(proxy, 'store', {}), /list it as 'bytes\?' in the option args/)
-    await assert.rejects(invoke(proxy, 'words', ['a', 2]), /1: not a string/)
+    await assert.rejects(invoke(proxy, 'words', ['a', 2]), /: \w+\.1: not a string/)
     for (const at of ['2030-02-30', '2030-01-01T10:00:00', '1', 0])
-      await assert.rejects(invoke(proxy, 'book', [at, 1]), /0: not a date/)
+      await assert.rejects(invoke(proxy, 'book', [at, 1]), /: at: not a date/)
     for (const seats of [1.5, 2 ** 53, '', '0x1'])
-      await assert.rejects(invoke(proxy, 'book', [new Date(), seats]), /1: not a bigint/)
+      await assert.rejects(invoke(proxy, 'book', [new Date(), seats]), /: seats: not a bigint/)
   })
 
   it('are required if their schema rejects undefined or never finishes validating undefined', async () => {

@@ -44,7 +44,7 @@ describe('arguments and results with schemas', () => {
     await assert.rejects(strict.pay(-1), (error: RemoteError) => {
       assert(error instanceof BadRequest)
       assert.deepEqual(error.data, { issues: [{ path: '0.here.0', message: 'must be positive' }] })
-      assert.match(error.message, /'pay' does not take these arguments: 0\.here\.0: must be positive/)
+      assert.match(error.message, /'pay' does not take these arguments: price\.here\.0: must be positive/)
       return true
     })
     return com.connect<{ order(name: string, price?: number): unknown }>(daemon.address, 'com.foo.shop')

@@ -10,8 +10,7 @@ import { Context } from './client/context.ts'
 import type { ContextOptions, LocateOptions } from './client/context-options.ts'
 import type { Remote } from './client/remote-types.ts'
 import { checkFactory, FROM_FACTORY } from './common/factory.ts'
-import { warnIfPromise } from './common/option-warning.ts'
-import { checkKnownOptions, OBJECT_OPTION, type OptionSchema } from './common/options.ts'
+import { checkAwaited, checkOptions, OBJECT_OPTION, type OptionSchema } from './common/options.ts'
 import { Nameserver } from './nameserver/nameserver.ts'
 import { MemoryStore, type Store } from './nameserver/stores/memory.ts'
 import { Daemon } from './server/daemon.ts'
@@ -73,7 +72,7 @@ export class TestBed {
 
   /** Starts the nameserver, the daemon and the client. */
   static async start(options: TestBedOptions = {}): Promise<TestBed> {
-    checkKnownOptions('A test bed', options, TEST_BED_OPTIONS)
+    checkOptions('A test bed', options, TEST_BED_OPTIONS)
 
     const context = new SocketContext()
     const store = new ClockStore()
@@ -103,7 +102,7 @@ export class TestBed {
 
   /** Starts another daemon. */
   async start(options: Partial<DaemonOptions> = {}): Promise<Daemon> {
-    warnIfPromise("A test bed's daemon", options)
+    checkAwaited("A test bed's daemon", options)
     const common = { nameserver: this.nameserver.address, context: this.#sockets, grace: GRACE_MS }
     const daemon = await Daemon.start({ address: createInprocAddress(), ...common, ...options })
     this.#daemons.push(daemon)

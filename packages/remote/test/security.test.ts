@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { once } from 'node:events'
 import { Certificate, Context, curveClient, Dealer } from 'czmq'
 import { AccessDenied, ConfigurationError, current, Daemon, Nameserver, RemoteError } from '../src/index.ts'
 import { isLocal, splitKey } from '../src/transport/curve.ts'
@@ -94,15 +93,16 @@ describe('security', () => {
     await assert.rejects(Daemon.start(options), /Set advertise to an address that they can reach/)
   })
 
-  it('a daemon warns if its advertised address has no host', async () => {
+  it('a daemon refuses an advertised address without a host', async () => {
     const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     for (const advertise of ['tcp://:2013', 'tcp://0.0.0.0:2013', 'tcp://*:2013']) {
-      const warned = once(process, 'warning')
-      await start({ nameserver, advertise })
-      const [{ name, message }] = (await warned) as [Error]
-      assert.equal(name, 'RegistrationWarning')
-      assert.ok(message.includes(`${advertise} names no host`), message)
+      const message = `The advertised address ${advertise} names no host. Set advertise to an address that clients can reach`
+      await assert.rejects(start({ nameserver, advertise }), { name: 'ConfigurationError', message })
     }
+    const daemon = await start({ nameserver, advertise: 'tcp://127.0.0.1:*' })
+    daemon.provide('com.foo.who', who)
+    await daemon.registered
+    assert.equal(await (await context({ nameserver }).locate<typeof who>('com.foo.who')).who(), null)
   })
 
   it('isLocal() accepts only loopback, IPC and inproc addresses', () => {

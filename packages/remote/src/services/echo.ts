@@ -1,5 +1,5 @@
 import { RemoteError } from '../common/errors.ts'
-import { checkKnownOptions, FUNCTION_OPTION, type OptionSchema } from '../common/options.ts'
+import { checkOptions, FUNCTION_OPTION, type OptionSchema } from '../common/options.ts'
 import { setLongTimeout } from '../common/timer.ts'
 import { current } from '../interface/call-context.ts'
 import { method, provides } from '../interface/expose.ts'
@@ -53,7 +53,7 @@ export class Echo {
   readonly #shutdown: (() => void) | undefined
 
   constructor(options: EchoOptions = {}) {
-    const { note = () => undefined, shutdown } = checkKnownOptions('An Echo', options, ECHO_OPTIONS)
+    const { note = () => undefined, shutdown } = checkOptions('An Echo', options, ECHO_OPTIONS)
     this.#note = note
     this.#shutdown = shutdown
   }

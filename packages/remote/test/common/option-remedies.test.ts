@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import { collectWarnings } from '../../../../test/helpers/warnings.ts'
 import {
   AccessDenied,
   BadRequest,
   behavior,
+  ConfigurationError,
   type DaemonOptions,
   invoke,
   MethodNotFound,
@@ -29,19 +29,16 @@ const positive: Schema = {
 const unchecked = (options: unknown): never => options as never
 const listNames = (records: NameRecord[]): string[] => records.map(({ service }) => service).sort()
 
-/** Runs `action`, and resolves to the message of its only warning. */
+/** Runs `action`, and resolves to the message of its `ConfigurationError`. */
 async function provoke(action: () => unknown): Promise<string> {
-  const warnings = await collectWarnings(action)
-  assert.deepEqual(
-    warnings.map(({ code }) => code),
-    ['CZMQ_REMOTE_IGNORED_OPTION'],
-  )
-  return warnings[0]?.message ?? ''
+  const error = await (async () => action())().then(null, (each: unknown) => each)
+  assert(error instanceof ConfigurationError, String(error))
+  return error.message
 }
 
-describe('the remedy in the warning of a wrong option', () => {
+describe('the remedy in the error for a wrong option', () => {
   const { also } = useFixtures()
-  const authentication = { validate: () => ({ name: 'Ada', roles: [] }) }
+  const authentication = { policy: 'optional', validate: () => ({ name: 'Ada', roles: [] }) } as const
 
   async function start(daemon: Partial<DaemonOptions> = {}): Promise<TestBed> {
     return also(await TestBed.start({ daemon, context: LONG_TIMEOUTS }))
@@ -54,15 +51,10 @@ describe('the remedy in the warning of a wrong option', () => {
   }
 
   it('protects a method that had the option authentication', async () => {
-    const warning = await provoke(async () => {
-      const open = await serve(
-        { ...store },
-        { methods: { wipe: { authentication: 'required' } } },
-        { authentication },
-      )
-      assert.equal(await invoke(open, 'wipe'), 'wiped')
-    })
-    assert.match(warning, /use the daemon's rules, or the interface's option authentication$/)
+    const message = await provoke(() =>
+      serve({ ...store }, { methods: { wipe: { authentication: 'required' } } }, { authentication }),
+    )
+    assert.match(message, /use the daemon's rules, or the interface's option authentication$/)
 
     const rules = [{ deny: 'call', names: [`${NAME}.wipe`] }] as const
     const withRules = await serve({ ...store }, {}, { rules, otherwise: 'allow' })
@@ -85,19 +77,15 @@ describe('the remedy in the warning of a wrong option', () => {
             }
           },
         )
-      const warning = await provoke(async () =>
-        assert.equal(await invoke(await serveTill({ schema }), 'pay', [-1]), -1),
-      )
-      assert.match(warning, remedy)
+      const message = await provoke(() => serveTill({ schema }))
+      assert.match(message, remedy)
       await assert.rejects(invoke(await serveTill({ schema: { args: [positive] } }), 'pay', [-1]), BadRequest)
     })
 
   it('rejects an invalid result if its schema was outside the option schema', async () => {
     const serveTill = (options: object) => serve({ total: () => -1 }, { methods: { total: options } })
-    const warning = await provoke(async () =>
-      assert.equal(await invoke(await serveTill({ result: positive }), 'total'), -1),
-    )
-    assert.match(warning, /as in schema: \{ result \}/)
+    const message = await provoke(() => serveTill({ result: positive }))
+    assert.match(message, /as in schema: \{ result \}/)
     await assert.rejects(
       invoke(await serveTill({ schema: { result: positive } }), 'total'),
       /must be positive/,
@@ -114,10 +102,8 @@ describe('the remedy in the warning of a wrong option', () => {
       }
       return serve(Store, {}, { authentication })
     }
-    const warning = await provoke(async () =>
-      assert.equal(await invoke(await serveStore('auth'), 'wipe'), 'wiped'),
-    )
-    const [, key = ''] = /Use only these: .*?(auth\w+)/.exec(warning) ?? []
+    const message = await provoke(() => serveStore('auth'))
+    const [, key = ''] = /Use only these: .*?(auth\w+)/.exec(message) ?? []
     await assert.rejects(invoke(await serveStore(key), 'wipe'), AccessDenied)
   })
 
@@ -133,22 +119,27 @@ describe('the remedy in the warning of a wrong option', () => {
       const proxy = await serve(Counter)
       return [await invoke(proxy, 'count'), await invoke(proxy, 'count')]
     }
-    const warning = await provoke(async () => assert.deepEqual(await countTwice('percall'), [1, 2]))
-    assert.match(warning, /Options must be an object/)
+    const message = await provoke(() => countTwice('percall'))
+    assert.match(message, /takes an object of options/)
     assert.deepEqual(await countTwice({ instance: 'percall' }), [1, 1])
   })
 
   it('hides a method behind a provided proxy', async () => {
     const methods = { wipe: false }
-    const warning = await provoke(async () => {
-      const open = await serve(await serve({ ...store }), { methods })
-      assert.equal(await invoke(open, 'wipe'), 'wiped')
-    })
-    assert.match(warning, /Set the option in the service that the proxy calls$/)
+    const message = await provoke(async () => serve(await serve({ ...store }), { methods }))
+    assert.match(message, /Set the option in the service that the proxy calls$/)
 
     const proxy = await serve(await serve({ ...store }, { methods }))
     await assert.rejects(invoke(proxy, 'wipe'), MethodNotFound)
     assert.equal(await invoke(proxy, 'read'), 'read')
+  })
+
+  it("denies every call if otherwise: 'deny' had no rules", async () => {
+    assert.match(await provoke(() => start({ otherwise: 'deny' })), /set rules: \[\]$/)
+    await assert.rejects(
+      invoke(await serve(store, {}, { rules: [], otherwise: 'deny' }), 'read'),
+      AccessDenied,
+    )
   })
 
   describe('of a search', () => {
@@ -163,28 +154,22 @@ describe('the remedy in the warning of a wrong option', () => {
 
     it('selects services by name', async () => {
       const { context } = await registerBoth()
-      const warning = await provoke(async () =>
-        assert(listNames(await context.list(unchecked({ name: '/gpu' }))).includes('/cpu')),
-      )
-      assert.match(warning, /Use interface, prefix or regex\./)
+      const message = await provoke(() => context.list(unchecked({ name: '/gpu' })))
+      assert.match(message, /Use interface, prefix or regex\./)
       assert.deepEqual(listNames(await context.list({ prefix: '/gpu' })), ['/gpu'])
     })
 
     it('selects services by tag', async () => {
       const { context } = await registerBoth()
-      const warning = await provoke(async () =>
-        assert(listNames(await context.list(unchecked({ tags: ['gpu'] }))).includes('/cpu')),
-      )
-      assert.match(warning, /For tags, call yplookup\(\)$/)
+      const message = await provoke(() => context.list(unchecked({ tags: ['gpu'] })))
+      assert.match(message, /For tags, call yplookup\(\)$/)
       assert.deepEqual(listNames(await context.yplookup({ all: ['gpu'] })), ['/gpu'])
     })
 
     it('makes yplookup() select services', async () => {
       const { context } = await registerBoth()
-      const warning = await provoke(async () =>
-        assert.rejects(context.yplookup(unchecked({ some: ['gpu'] })), BadRequest),
-      )
-      assert.match(warning, /Use only these: all, any$/)
+      const message = await provoke(() => context.yplookup(unchecked({ some: ['gpu'] })))
+      assert.match(message, /Use only these: all, any$/)
       assert.deepEqual(listNames(await context.yplookup({ any: ['gpu'] })), ['/gpu'])
     })
   })

@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict'
-import { once } from 'node:events'
-import { setImmediate } from 'node:timers/promises'
 import { Certificate } from 'czmq'
 import { HttpGateway } from '../../src/http.ts'
 import {
@@ -22,7 +20,6 @@ import {
 import { PyroGateway } from '../../src/pyro.ts'
 import { TestBed } from '../../src/testing.ts'
 import { LONG_TIMEOUTS, useFixtures } from '../helpers/fixtures.ts'
-import { recordWarnings } from '../helpers/warnings.ts'
 
 /** A number as a string, as it is read from an environment variable. */
 const NUMERIC_STRING = '5000' as unknown as number
@@ -106,26 +103,24 @@ describe('invalid options', () => {
     )
   })
 
-  it('cause a warning, not an error, if connect() is given an unknown option name', async () => {
-    const warned = once(process, 'warning')
-    context().connect('tcp://127.0.0.1:1', 'com.foo', { vershun: '2.0' } as object)
-    const [warning] = await warned
-    assert.match(String(warning), /connect\(\) has no option 'vershun'; did you mean 'version'\?/)
+  it('include an unknown option name', () => {
+    assert.throws(
+      () => context().connect('tcp://127.0.0.1:1', 'com.foo', { vershun: '2.0' } as object),
+      /connect\(\) has no option 'vershun'; did you mean 'version'\?/,
+    )
   })
 })
 
 describe('a promise in the place of options', () => {
   const { daemon: start, context, also } = useFixtures()
-  const warnings = recordWarnings('OptionWarning')
   const promise = Promise.resolve({}) as never
   const createService = () => ({ one: () => 1 })
 
   for (const [subject, use] of Object.entries({
-    // These four also lack a required option
-    'A daemon': () => assert.rejects(Daemon.start(promise)),
-    'A nameserver': () => assert.rejects(Nameserver.start(promise)),
-    'A gateway': () => assert.rejects(HttpGateway.start(promise)),
-    'A Pyro gateway': () => assert.rejects(PyroGateway.start(promise)),
+    'A daemon': () => Daemon.start(promise),
+    'A nameserver': () => Nameserver.start(promise),
+    'A gateway': () => HttpGateway.start(promise),
+    'A Pyro gateway': () => PyroGateway.start(promise),
     'A context': () => also(new Context(promise)),
     'A test bed': async () => also(await TestBed.start(promise)),
     "A test bed's daemon": async () => also(await TestBed.start()).start(promise),
@@ -139,26 +134,23 @@ describe('a promise in the place of options', () => {
     "The option 'handshake'": () => context({ handshake: promise }),
     "The option 'data'": () => start({ data: promise }),
   }))
-    it(`causes a warning: ${subject}`, async () => {
-      await use()
-      await setImmediate()
-      assert.deepEqual(warnings, [`${subject} was given a promise, whose content is ignored: await it`])
-    })
+    it(`is refused: ${subject}`, () =>
+      assert.rejects(async () => use(), {
+        name: 'ConfigurationError',
+        message: `${subject} was given a promise: await it`,
+      }))
 })
 
 describe('a second hook in one call of use', () => {
   const { daemon: start, context } = useFixtures()
-  const warnings = recordWarnings('OptionWarning')
 
-  it('causes one warning, unless forEach has passed it', async () => {
-    const daemon = await start()
-    const hooks = [() => 1, () => 2]
-    for (const list of [hooks, new Set(hooks)]) list.forEach(daemon.use.bind(daemon))
-    await setImmediate()
-    assert.deepEqual(warnings, [])
-    for (const each of [daemon, context()]) Reflect.apply(each.use.bind(each), undefined, hooks)
-    await setImmediate()
-    assert.deepEqual(warnings, ['use() has ignored its second hook. Call it once for each hook'])
+  it('is refused, unless forEach has passed it', async () => {
+    const hooks = [async () => 1, async () => 2]
+    for (const each of [await start(), context()]) {
+      const use = each.use.bind(each)
+      assert.throws(() => Reflect.apply(use, undefined, hooks), /no second hook. Call it once for each hook$/)
+      for (const list of [hooks, new Set(hooks)]) list.forEach(use)
+    }
   })
 })
 

@@ -14,7 +14,6 @@ import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { itOnLinux } from '../../../../test/helpers/linux.ts'
 import { skipWithout } from '../../../../test/helpers/skip.ts'
 import { until } from '../../../../test/helpers/until.ts'
-import { collectWarnings } from '../../../../test/helpers/warnings.ts'
 import {
   Context,
   EtcdStore,
@@ -309,7 +308,7 @@ describeEtcd('EtcdStore', function (etcd) {
   this.timeout(180_000)
   describe('as a Store', () => defineStoreTests(() => etcd().fresh()))
 
-  it('keeps two sets of names apart with the option that the warning of an unknown one lists', async () => {
+  it('keeps two sets of names apart with the option that the error for an unknown one lists', async () => {
     /** Resolves to whether a store under `/test/b/` sees the name of a store under `/test/a/`. */
     async function sharesNames(option: string): Promise<boolean> {
       const open = (prefix: string): Promise<EtcdStore> =>
@@ -323,9 +322,8 @@ describeEtcd('EtcdStore', function (etcd) {
       return isShared
     }
 
-    const [warning] = await collectWarnings(async () => assert.equal(await sharesNames('namespace'), true))
-    assert.match(
-      warning?.message ?? '',
+    await assert.rejects(
+      sharesNames('namespace'),
       /no option 'namespace'\. Use only these: endpoints, prefix, timeout$/,
     )
     assert.equal(await sharesNames('prefix'), false)

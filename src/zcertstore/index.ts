@@ -16,7 +16,7 @@
 
 import { resolve } from 'node:path'
 import { text } from '../common/arguments.ts'
-import { checkAbsent, checkFormat } from '../common/c-arguments.ts'
+import { checkFormat, checkNoMore } from '../common/c-arguments.ts'
 import { invalidType, invalidValue } from '../common/errors.ts'
 import { adopt, destroyHandle, markTaken, ownedPointerOf } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
@@ -124,11 +124,7 @@ export function certs(self: Zcertstore): Zcert[] {
  */
 export function setLoader(self: Zcertstore, loader: source.Loader): void
 export function setLoader(self: Zcertstore, loader: source.Loader, ...extra: unknown[]): void {
-  checkAbsent(
-    'destructor or state',
-    extra[0] ?? extra[1],
-    'zcertstore.setLoader(store, loader), with a closure for the state',
-  )
+  checkNoMore('zcertstore.setLoader(store, loader), with a closure for the state', loader, extra)
   source.pointer(self)
   if (typeof loader !== 'function') throw invalidType('loader', 'a function', loader)
   source.setLoader(self, loader)

@@ -1,4 +1,4 @@
-import { checkAbsent } from '../common/c-arguments.ts'
+import { checkNoMore } from '../common/c-arguments.ts'
 import { invalidType } from '../common/errors.ts'
 import { C } from '../raw/index.ts'
 import type { Zconfig } from './kind.ts'
@@ -64,7 +64,7 @@ export function execute(
   handler: (item: Zconfig, depth: number) => unknown,
   ...extra: unknown[]
 ): -1 | 0 {
-  checkAbsent('arg', extra[0], 'zconfig.execute(root, (item, depth) => …), with a closure for the value')
+  checkNoMore('zconfig.execute(root, (item, depth) => …), with a closure for the value', handler, extra)
   pointer(self)
   if (typeof handler !== 'function') throw invalidType('handler', 'a function', handler)
   for (const { item, depth } of walk(self)) {

@@ -1,4 +1,4 @@
-import { checkOutputs } from '../common/c-arguments.ts'
+import { checkNoArguments, checkNoMore } from '../common/c-arguments.ts'
 import { invalidValue } from '../common/errors.ts'
 import { failure } from '../guards/failure.ts'
 import { C } from '../raw/index.ts'
@@ -27,7 +27,7 @@ function readKey(memory: Buffer): string {
  */
 export function curveKeypair(): CurveKeypair
 export function curveKeypair(...extra: unknown[]): CurveKeypair {
-  checkOutputs('{ publicKey, secretKey } = zmq.curveKeypair()', extra[0], extra.slice(1))
+  checkNoArguments('{ publicKey, secretKey } = zmq.curveKeypair()', extra)
   const publicKey = Buffer.alloc(KEY_BUFFER_BYTES)
   const secretKey = Buffer.alloc(KEY_BUFFER_BYTES)
   if (C.zmq_curve_keypair(publicKey, secretKey) === -1) throw failure('zmq_curve_keypair')
@@ -44,7 +44,7 @@ export function curveKeypair(...extra: unknown[]): CurveKeypair {
  */
 export function curvePublic(secretKey: string): string
 export function curvePublic(secretKey: string, ...extra: unknown[]): string {
-  checkOutputs('publicKey = zmq.curvePublic(secretKey)', secretKey, extra)
+  checkNoMore('publicKey = zmq.curvePublic(secretKey)', secretKey, extra)
   const checked = checkZ85('secretKey', secretKey)
   if (checked.length !== KEY_BUFFER_BYTES - 1) throw invalidValue('secretKey', 'must have 40 characters')
   const publicKey = Buffer.alloc(KEY_BUFFER_BYTES)

@@ -1,5 +1,5 @@
 import { bytes, integer } from '../common/arguments.ts'
-import { checkOutputs, checkSize } from '../common/c-arguments.ts'
+import { checkNoMore, checkSize } from '../common/c-arguments.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
 import { domainNames } from '../guards/domain-names.ts'
 import { failure, failureOf } from '../guards/failure.ts'
@@ -44,7 +44,7 @@ const UNSAFE_OPTIONS = [USE_FD, SOCKS_PROXY, CONNECT_ROUTING_ID]
  */
 export function getsockopt(socket: AnySocket, option: number): Buffer
 export function getsockopt(socket: AnySocket, option: number, ...extra: unknown[]): Buffer {
-  checkOutputs('value = zmq.getsockopt(socket, option)', option, extra)
+  checkNoMore('value = zmq.getsockopt(socket, option)', option, extra)
   const pointer = socketOf(socket, 'socket')
   const checked = integer('option', option)
 

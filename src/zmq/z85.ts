@@ -1,6 +1,6 @@
 import { constants } from 'node:buffer'
 import { bytes, sizeOf, text } from '../common/arguments.ts'
-import { checkOutputs, checkSize } from '../common/c-arguments.ts'
+import { checkNoMore, checkSize } from '../common/c-arguments.ts'
 import { invalidValue, outOfRange } from '../common/errors.ts'
 import { Z85_DIGITS } from '../common/z85.ts'
 import { failure } from '../guards/failure.ts'
@@ -18,8 +18,7 @@ const MAX_INPUT_BYTES = Math.floor(constants.MAX_STRING_LENGTH / 5) * 4 - 4
  */
 export function z85Encode(data: Uint8Array): string
 export function z85Encode(data: Uint8Array, ...extra: unknown[]): string {
-  checkOutputs('string = zmq.z85Encode(data)', data, extra)
-  checkSize('zmq.z85Encode(data)', data, extra)
+  checkSize('string = zmq.z85Encode(data)', data, extra)
   const checked = bytes('data', data)
   const size = sizeOf(checked)
   if (size % 4 !== 0) throw invalidValue('data', `must have a multiple of 4 bytes; it has ${size}`)
@@ -38,7 +37,7 @@ export function z85Encode(data: Uint8Array, ...extra: unknown[]): string {
  */
 export function z85Decode(string: string): Buffer
 export function z85Decode(string: string, ...extra: unknown[]): Buffer {
-  checkOutputs('data = zmq.z85Decode(string)', string, extra)
+  checkNoMore('data = zmq.z85Decode(string)', string, extra)
   const checked = checkZ85('string', string)
   const decoded = Buffer.alloc((checked.length / 5) * 4)
   if (decoded.length > 0 && C.zmq_z85_decode(decoded, checked) === null) throw failure('zmq_z85_decode')

@@ -1,5 +1,5 @@
 import { integer } from '../common/arguments.ts'
-import { checkOutputs } from '../common/c-arguments.ts'
+import { checkNoArguments } from '../common/c-arguments.ts'
 import type { Version } from '../common/version.ts'
 import { globalContext } from '../handles/socket-kinds.ts'
 import { C } from '../raw/index.ts'
@@ -12,7 +12,7 @@ import type { Pointer, Ref } from '../raw/types.ts'
  */
 export function version(): Version
 export function version(...extra: unknown[]): Version {
-  checkOutputs('{ major, minor, patch } = zsys.version()', extra[0], extra.slice(1))
+  checkNoArguments('{ major, minor, patch } = zsys.version()', extra)
   const major: Ref<number> = [0]
   const minor: Ref<number> = [0]
   const patch: Ref<number> = [0]

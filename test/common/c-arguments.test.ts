@@ -17,8 +17,8 @@ const _ = {}
 const SIZED_ARGS = [_, data, 4]
 const FORMAT_ARGS = [_, 'inproc://%s', 'name']
 
-/** Calls written as in C. Their extra arguments are ignored, with a warning. */
-const WARNED_CALLS: Record<string, unknown[]> = {
+/** Calls written as in C, or with an argument that no version of C takes. */
+const REJECTED_CALLS: Record<string, unknown[]> = {
   ...each(
     'zarmour.encode zbeacon.publish zbeacon.subscribe zframe.reset zmsg.addmem zmsg.pushmem',
     SIZED_ARGS,
@@ -31,12 +31,9 @@ const WARNED_CALLS: Record<string, unknown[]> = {
   'zmq.setsockopt': [_, ...SIZED_ARGS],
   'zproxy.new': [_, _, _],
   'zsocket.sendmem': [...SIZED_ARGS, 0],
-}
-
-/**
- * Calls written as in C. They must throw, because ignoring their extra arguments would give a wrong result.
- */
-const REJECTED_CALLS: Record<string, unknown[]> = {
+  'zmsg.new': ['frame'],
+  'zsock.new': [zmq.PULL, 'inproc://name'],
+  'zstr.recv': [_, 1000],
   ...each('zsock.bind zsock.unbind zsock.connect zsock.disconnect', FORMAT_ARGS),
   ...each('zsocket.bind zsocket.unbind zsocket.connect zsocket.disconnect', FORMAT_ARGS),
   ...each('zconfig.setComment zconfig.setValue', FORMAT_ARGS),
@@ -86,28 +83,13 @@ function call(callable: unknown, ...args: unknown[]): unknown {
 
 describe('extra C-style arguments to namespace functions', () => {
   const functions = functionsOfNamespaces()
-  const { emit } = process
-  let warnings: string[]
-  beforeEach(() => {
-    warnings = []
-    process.emit = ((event: string, ...args: unknown[]) =>
-      event === 'warning'
-        ? warnings.push(String(args[0])) > 0
-        : Reflect.apply(emit, process, [event, ...args])) as typeof emit
-  })
-  afterEach(() => {
-    process.emit = emit
-  })
 
   it('are never silently ignored', () => {
     const shorter = [...functions].filter(([name, { length }]) => length < parametersInC(name))
     assert.ok(shorter.length > 50)
     const ignoring = shorter
       .map(([name]) => name)
-      .filter(
-        (name) =>
-          !(name in REJECTED_CALLS || name in WARNED_CALLS || FUNCTIONS_USING_ALL_ARGS.includes(name)),
-      )
+      .filter((name) => !(name in REJECTED_CALLS || FUNCTIONS_USING_ALL_ARGS.includes(name)))
     assert.deepEqual(ignoring, [])
   })
 
@@ -125,7 +107,7 @@ describe('extra C-style arguments to namespace functions', () => {
     using message = zmsg.new()
     call(zmsg.addmem, message, data, 8n)
     call(zmsg.addstr, message, '100%')
-    call(zmsg.addstr, message, 'no format', 1)
+    call(zmsg.addstr, message, 'no format', null)
     assert.deepEqual(zmsg.frames(message).map(zframe.strdup), ['12345678', '100%', 'no format'])
   })
 
@@ -139,61 +121,32 @@ describe('extra C-style arguments to namespace functions', () => {
     assert.equal(zmsg.size(message), 2)
   })
 
-  it('are not confused with the index of Array.from, or the options of a stream', async () => {
-    const settings = () => [Reflect.get(Error, 'prepareStackTrace'), Error.stackTraceLimit]
-    const before = settings()
-    const frames = [
-      ...Array.from([data, data], zframe.new),
-      ...(await Readable.from([data]).map(zframe.new).toArray()),
-    ]
-    assert.deepEqual(frames.map(zframe.size), [8, 8, 8])
+  it('are not confused with the options of a stream', async () => {
+    const frames = await Readable.from([data]).map(zframe.new).toArray()
+    assert.deepEqual(frames.map(zframe.size), [8])
     frames.forEach(zframe.destroy)
-    const chunks = Array.from(new Set(['ab', 'cde']), zchunk.new)
-    assert.deepEqual(chunks.map(zchunk.size), [2, 3])
-    chunks.forEach(zchunk.destroy)
-    assert.deepEqual(Array.from(Array.from([data, data], zmq.z85Encode), zmq.z85Decode), [data, data])
-    using message = zmsg.new()
-    Array.from(['1%', '2%'], zmsg.addstr.bind(null, message))
-    assert.equal(zmsg.size(message), 2)
-    using socket = czmq.zsock.new(zmq.PULL)
-    Array.from([socket], czmq.zmonitor.new).forEach(czmq.zmonitor.destroy)
-    assert.deepEqual(warnings, [])
-    assert.deepEqual(settings(), before)
   })
 
-  // Each warning is emitted once per process, so this test must run after the tests that expect no warning
-  it('cause one warning that shows the correct call, if the function can ignore them', () => {
-    for (const [name, args] of Object.entries(WARNED_CALLS)) {
-      for (const _ of [1, 2])
-        try {
-          ;(call(functions.get(name), ...args) as Partial<Disposable>)[Symbol.dispose]?.()
-        } catch (error) {
-          // After the warning, the function may reject the placeholder argument `_`
-          assert.equal(Reflect.get(Object(error), 'code'), 'ERR_INVALID_ARG_TYPE', name)
-        }
-      assert.equal(warnings.length, 1, name)
-      assert.match(warnings.pop() ?? '', new RegExp(`is ignored\\. Use ${name}\\(`))
-    }
-  })
-
-  it('do not keep a function from being the callback of a mapper or an emitter', () => {
-    const frames = [data, data].map((each, index) => call(zframe.new, each, index) as czmq.Zframe)
+  it('include the index of Array.from, which needs an arrow function unless it has no items', () => {
+    assert.throws(() => Array.from([data], zframe.new), /would be ignored\. Use zframe\.new\(data\)/)
+    const frames = Array.from([data, data], (each) => zframe.new(each))
     assert.deepEqual(frames.map(zframe.size), [8, 8])
     frames.forEach(zframe.destroy)
+    assert.equal(Array.from({ length: 2 }, zmq.curveKeypair).length, 2)
+  })
+
+  it('do not keep a function of a text from being the listener of an emitter', () => {
     using message = zmsg.new()
     const calls = [
       ['93% full', { disk: 1 }],
-      ['5% done', 1],
-      ['a%20document', 1],
-      ['%s', {}],
-      ['100%%s', 'a'],
+      ['a%20document', true],
+      ['failed', new Error('cause')],
     ]
     for (const args of calls) call(zmsg.addstr, message, ...args)
     assert.deepEqual(
       zmsg.frames(message).map(zframe.strdup),
       calls.map(([text]) => text),
     )
-    assert.deepEqual(call(zmq.z85Decode, zmq.z85Encode(data), { event: 1 }), data)
   })
 
   describe('are honoured:', () => {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
 import { freshFolder } from '../helpers/folder.ts'
 
+const REFUSED = 'ERR_INVALID_ARG_VALUE'
 const SETUP = `
   import { EventEmitter } from 'node:events'
   import * as czmq from '$src/index.ts'
@@ -14,17 +15,15 @@ const SETUP = `
   const there = 'inproc://there'
   const dealer = () => new czmq.Dealer({ linger: 0 })
   const connected = () => { const socket = dealer(); socket.connect(there); return socket }
-  const unused = () => 'inproc://' + crypto.randomUUID()
-  let warnings = []
-  process.removeAllListeners('warning').on('warning', ({ code }) => warnings.push(code))\n`
+  const unused = () => 'inproc://' + crypto.randomUUID()\n`
 
-describe('input that a call ignores', () => {
+describe('input that a call would ignore', () => {
   const folder = freshFolder()
 
-  /** Makes each call twice. A warning is emitted once for a process, so the calls run in a new one. */
-  async function assertWarnings(calls: string[], expected: string): Promise<void> {
+  /** Makes the calls in a new process, because they leave sockets open. `expected` is the code of their errors. */
+  async function assertErrors(calls: string[], expected: string): Promise<void> {
     const steps = calls.map(
-      (each) => `for (const _ of [1, 2]) await ${each}; console.log(warnings.splice(0).join())`,
+      (each) => `try { await ${each}; console.log() } catch ({ code }) { console.log(code) }`,
     )
     const { stdout, stderr } = await runCode(`${SETUP}${steps.join('\n')}\nprocess.exit()`, { cwd: folder() })
     const lines = stdout.split('\n')
@@ -32,8 +31,8 @@ describe('input that a call ignores', () => {
     for (const [index, call] of calls.entries()) assert.equal(lines[index], expected, call)
   }
 
-  it('causes one warning if it is a further address, key, string or buffer', () =>
-    assertWarnings(
+  it('is refused if it is a further address, key, string or buffer', () =>
+    assertErrors(
       [
         'auth.deny(a, b)',
         'auth.deny(a, 24)',
@@ -49,19 +48,18 @@ describe('input that a call ignores', () => {
         `zstr.send(push, '93% full', Buffer.from('a'), Buffer.from('b'))`,
         `zcert.setMeta(zcert.new(), 'roles', 'guest', 'admin')`,
         `zcert.saveSecret(zcert.new(), 'key-%s', 'name')`,
-        `zcert.save(zcert.new(), 'key', { overwrite: 'no' })`,
+        `zstr.send(push, 'topic', 'body', Buffer.from('a'))`,
+        `zstr.send(push, 'text', 1)`,
       ],
-      'CZMQ_IGNORED_ARGUMENT',
+      REFUSED,
     ))
 
-  it('causes no warning if forEach, a mapper or an emitter has passed it', () =>
-    assertWarnings(
+  it('is accepted if forEach, a mapper or an emitter has passed it', () =>
+    assertErrors(
       [
         '[a].forEach(auth.deny, auth)',
         'new Set([a]).forEach(auth.deny, auth)',
         'new URLSearchParams({ guest: a }).forEach(auth.deny, auth)',
-        'Array.from([a], auth.deny, auth)',
-        'Array.from([a], zauth.deny.bind(null, auth.handle))',
         `auth.deny(a, 'guest', { guest: a })`,
         'auth.deny(a, undefined)',
         'store.remove(key, 0)',
@@ -75,8 +73,8 @@ describe('input that a call ignores', () => {
       '',
     ))
 
-  it('causes one warning if it is a further endpoint, callback, routing id, frame or reader', () =>
-    assertWarnings(
+  it('is refused if it is a further endpoint, callback, routing id, frame or reader', () =>
+    assertErrors(
       [
         `dealer().connect(there, 'inproc://second')`,
         `dealer().connect(there, { routingId: 'peer' })`,
@@ -90,11 +88,11 @@ describe('input that a call ignores', () => {
         'zpoller.add(zpoller.new(), pull, push)',
         'zpoller.remove(zpoller.new(pull, push), pull, push)',
       ],
-      'CZMQ_IGNORED_ARGUMENT',
+      REFUSED,
     ))
 
-  it('causes no warning if a socket method or zpoller.add is a callback', () =>
-    assertWarnings(
+  it('is accepted if a socket method or zpoller.add is a callback', () =>
+    assertErrors(
       [
         '[there].forEach(Socket.prototype.connect, dealer())',
         'new Set([there]).forEach(Socket.prototype.connect, dealer())',
@@ -115,10 +113,13 @@ describe('input that a call ignores', () => {
       '',
     ))
 
+  it('is refused if it is an option overwrite that is not a boolean', () =>
+    assertErrors([`zcert.save(zcert.new(), 'key', { overwrite: 'no' })`], 'ERR_INVALID_ARG_TYPE'))
+
   for (const type of ['Router', 'Stream'])
-    it(`causes one warning if it is the routing id of a ${type} with immediate`, () => {
+    it(`is refused if it is the routing id of a ${type} with immediate`, () => {
       const connect = `new czmq.${type}({ linger: 0, immediate: true }).connect('tcp://127.0.0.1:9', { routingId: 'peer' })`
-      return assertWarnings([`(${connect}, new Promise(setImmediate))`], 'CZMQ_IGNORED_ARGUMENT')
+      return assertErrors([connect], REFUSED)
     })
 
   for (const call of [
@@ -131,6 +132,5 @@ describe('input that a call ignores', () => {
     `zcert.save(zcert.new(), 'key', promise)`,
     `(await import('$src/v5-compat.ts')).createSocket('pull', promise).close()`,
   ])
-    it(`causes one warning if it is a promise: ${call}`, () =>
-      assertWarnings([call], 'CZMQ_IGNORED_ARGUMENT'))
+    it(`is refused if it is a promise: ${call}`, () => assertErrors([call], REFUSED))
 })

@@ -279,10 +279,10 @@ describe('draft sockets', () => {
     `new Dish().bindSync('inproc://first', second)`,
     `new Datagram().bindSync('udp://127.0.0.1:*', second)`,
   ])
-    it(`warn of an endpoint that they ignore: ${call}`, async () => {
+    it(`refuse a second endpoint: ${call}`, async () => {
       const { stderr } = await runCode(`import { Datagram, Dish, Peer, Radio } from '$src/draft.ts'
         const second = 'inproc://second'
         ${call}`)
-      assert.match(stderr, /CZMQ_IGNORED_ARGUMENT.*for each address/)
+      assert.match(stderr, /TypeError.*for each address/)
     })
 })

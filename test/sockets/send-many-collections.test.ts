@@ -85,7 +85,7 @@ describe('sendMany of a collection that changes while the call waits', () => {
       }
 
       grow(steps)
-      const length = steps.reduce((sum, size) => sum + size)
+      const length = steps.reduce((sum, size) => sum + size, 0)
       const expected = Array.from({ length }, (_, index) => String(index))
       assert.deepEqual(await sendWhile(isSet ? set : list, () => undefined), expected)
     })

@@ -176,11 +176,9 @@ describe('zsock with hostile arguments', () => {
     }
   })
 
-  it('no call aborts the process or prints anything but a warning about additional arguments', async () => {
+  it('no call aborts the process or prints anything', async () => {
     const { code, stdout, stderr } = await runCode(`
       import { zsock } from '$src/index.ts'
-      process.removeAllListeners('warning')
-      process.on('warning', (warning) => warning.code === 'CZMQ_IGNORED_ARGUMENT' || console.error(warning))
       const values = [undefined, null, -1, NaN, 1n, '', 'tcp://127.0.0.1:*', '%s%n', Symbol(), {}, new Uint8Array(3)]
       for (const [name, call] of Object.entries(zsock)) {
         if (typeof call !== 'function' || name === 'wrap' || name === 'wait') continue

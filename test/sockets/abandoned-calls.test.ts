@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
-import { Pull, Push, Request, Router } from '../../src/index.ts'
-import { collectWarnings } from '../helpers/warnings.ts'
-import { closeAll, codeOf, join, nextIteration, open, upTo } from './ends.ts'
+import { Pull, Push, Request, Router, types } from '../../src/index.ts'
+import { closeAll, codeOf, join, open, upTo } from './ends.ts'
 
 describe('a relaxed Request', () => {
   let client: Request
@@ -66,33 +65,60 @@ describe('a relaxed Request', () => {
 describe('waiting receives', () => {
   afterEach(closeAll)
 
-  it('cause one warning that names the timeout if they pile up', async () => {
-    const pull = open(new Pull())
-    const warnings = await collectWarnings(async () => {
-      for (const _ of upTo(100)) await Promise.race([pull.receive(), nextIteration()])
-    })
-    assert.deepEqual(
-      warnings.map(({ code }) => code),
-      ['CZMQ_WAITING_RECEIVES'],
-    )
-    assert.match(String(warnings[0]), /Pull.*\{ timeout \}/)
-  })
-
-  for (const backlog of [0, 30, 200]) {
-    it(`cause no warning in a pool of readers that starts with ${backlog} messages`, async () => {
+  const variants: Record<string, (pull: Pull) => Promise<unknown>> = {
+    receive: (pull) => pull.receive(),
+    'receive with a timeout': (pull) => pull.receive({ timeout: 60_000 }),
+    receiveMany: (pull) => pull.receiveMany(2),
+    receiveInto: (pull) => pull.receiveInto(Buffer.alloc(8)),
+    receiveJson: (pull) => pull.receiveJson(),
+    'Message.recv': (pull) => types.Message.recv(pull),
+  }
+  for (const [name, call] of Object.entries(variants))
+    it(`refuse a second call of ${name}, and leave the message to the first`, async () => {
       const [pull, push] = [open(new Pull()), open(new Push())]
       await join(pull, push, 'inproc')
-      await push.sendMany(upTo(backlog))
-      const read = async (duration: number): Promise<void> => {
-        for await (const _ of pull) for (const _step of upTo(duration)) await nextIteration()
-      }
-      const warnings = await collectWarnings(async () => {
-        const readers = upTo(60).map(read)
-        for (const _ of upTo(200)) await nextIteration()
-        pull.close()
-        await Promise.all(readers)
-      })
-      assert.deepEqual(warnings, [])
+      const first = pull.receive()
+      await assert.rejects(call(pull), { code: 'EBUSY', message: /timeout.*concurrentReceives/ })
+      await push.send('1')
+      assert.equal(String(await first), '1')
+
+      void codeOf(call(pull))
+      assert.equal(await codeOf(pull.receive()), 'EBUSY')
     })
-  }
+
+  it('are served in order with concurrentReceives', async () => {
+    const [pull, push] = [open(new Pull({ concurrentReceives: true })), open(new Push())]
+    await join(pull, push, 'inproc')
+    const calls = upTo(3).map(() => pull.receive())
+    await push.sendMany(upTo(3))
+    assert.deepEqual((await Promise.all(calls)).map(String), ['0', '1', '2'])
+  })
+
+  it('do not count after a timeout or an abort, or if they belong to an iteration', async () => {
+    const [pull, push] = [open(new Pull()), open(new Push())]
+    await join(pull, push, 'inproc')
+    const iterations = [pull[Symbol.asyncIterator]().next(), pull.batches(1).next()]
+    assert.equal(await codeOf(pull.receive({ timeout: 1 })), 'EAGAIN')
+    const controller = new AbortController()
+    const aborted = assert.rejects(pull.receive({ signal: controller.signal }))
+    controller.abort()
+
+    const last = pull.receive()
+    await push.sendMany(upTo(3))
+    assert.equal(String(await last), '2')
+    await Promise.all([aborted, ...iterations])
+  })
+
+  it('let the event loop run while a loop catches EBUSY', async () => {
+    const pull = open(new Pull())
+    void codeOf(pull.receive())
+    let hasRun = false
+    setImmediate(() => {
+      hasRun = true
+    })
+    for (let calls = 0; !hasRun; calls++) {
+      assert.equal(await codeOf(pull.receive()), 'EBUSY')
+      assert.ok(calls < 100_000)
+    }
+  })
 })

@@ -174,7 +174,8 @@ describe('asynchronous sockets under adverse conditions', function () {
   for (const transport of transports) {
     it(`settle all pending calls on close() at any moment, over ${transport}`, async () => {
       for (const moment of upTo(12)) {
-        const [one, other] = [open(new Dealer({ linger: 0 })), open(new Dealer({ linger: 0 }))]
+        const options = { linger: 0, concurrentReceives: true }
+        const [one, other] = [open(new Dealer(options)), open(new Dealer(options))]
         await join(one, other, transport)
         const results = [one, other].flatMap((each) => [
           ...upTo(20).map(() => codeOf(each.send('x'.repeat(moment * 5000)))),
@@ -201,7 +202,7 @@ describe('asynchronous sockets under adverse conditions', function () {
   }
 
   it('can be closed while one of their messages is being handled', async () => {
-    const [pull, push] = [open(new Pull()), open(new Push())]
+    const [pull, push] = [open(new Pull({ concurrentReceives: true })), open(new Push())]
     await join(pull, push)
     const handled: string[] = []
     const first = pull.receive().then((message) => {

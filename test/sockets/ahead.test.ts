@@ -138,7 +138,7 @@ describe('receive calls on a Request or Reply', () => {
   afterEach(closeAll)
 
   it('stay queued until the previous request has been answered', async () => {
-    const [reply, request] = [open(new Reply()), open(new Request())]
+    const [reply, request] = [open(new Reply({ concurrentReceives: true })), open(new Request())]
     const questions = [reply.receive(), reply.receive()]
     await join(reply, request)
     for (const question of ['one', 'two']) {

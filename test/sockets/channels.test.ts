@@ -240,7 +240,7 @@ describe('the diagnostics channels of sockets', () => {
   it('let a channel subscriber use the socket, and close the socket or the context', async () => {
     using _clock = freezeClock()
     const context = new Context()
-    const [one, other] = [new Pair({ context }), new Pair({ context })]
+    const [one, other] = [new Pair({ context, concurrentReceives: true }), new Pair({ context })]
     other.connect(await one.bind('inproc://subscriber'))
     const answer = (trace: unknown) => {
       const { socket, message } = trace as SocketChannels['czmq:socket:receive']

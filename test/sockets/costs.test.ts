@@ -34,7 +34,7 @@ describe('a large message that waits', () => {
 
   async function fullDealer(): Promise<[Dealer, Dealer]> {
     const ours = open(new Dealer({ sendHighWaterMark: 1 }))
-    const peer = open(new Dealer({ receiveHighWaterMark: 1 }))
+    const peer = open(new Dealer({ receiveHighWaterMark: 1, concurrentReceives: true }))
     await join(ours, peer, 'inproc')
     await ours.sendMany(['', ''])
     return [ours, peer]
@@ -96,7 +96,9 @@ describe('a large message that waits', () => {
 
   itIf('draft sockets', capability.draft === true)('does not slow down a Server', async () => {
     const server = open(new Server({ sendHighWaterMark: 1, sendBufferSize: 65_536 }))
-    const client = open(new Client({ receiveHighWaterMark: 1, receiveBufferSize: 65_536 }))
+    const client = open(
+      new Client({ receiveHighWaterMark: 1, receiveBufferSize: 65_536, concurrentReceives: true }),
+    )
     await join(server, client)
     const tick = () => Promise.all([server.receive(), client.send('tick')])
     const [[, label]] = await tick()

@@ -35,7 +35,7 @@ describe('draft sockets:', () => {
   for (const [name, Class] of Object.entries(receivers)) {
     describe(name, () => {
       it('settles pending calls on close', async () => {
-        const socket = open(new Class())
+        const socket = open(new Class({ concurrentReceives: true }))
         await socket.bind('tcp://127.0.0.1:*')
         const waiting = [socket.receive(), socket.receive(), socket.receiveMany(5)].map(codeOf)
         const iterated = (async () => {

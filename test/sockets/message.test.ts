@@ -219,6 +219,7 @@ describe('a Message that is sent or received', () => {
   })
 
   it('is received in call order when Message.recv() and receive() are mixed', async () => {
+    pull.concurrentReceives = true
     const first = pull.receive()
     const second = Message.recv(pull)
     const third = pull.receive()
@@ -243,6 +244,7 @@ describe('a Message that is sent or received', () => {
   })
 
   it('rejects Message.recv() on abort, timeout and close', async () => {
+    pull.concurrentReceives = true
     const controller = new AbortController()
     const aborted = Message.recv(pull, { signal: controller.signal })
     const late = Message.recv(pull, { timeout: 1 })

@@ -15,7 +15,7 @@ import {
 import { closeAll, codeOf, freeAddress, join, nextIteration, open, transports, upTo } from './ends.ts'
 
 async function pipeline(transport: (typeof transports)[number] = 'tcp'): Promise<[Pull, Push]> {
-  const [pull, push] = [open(new Pull()), open(new Push())]
+  const [pull, push] = [open(new Pull({ concurrentReceives: true })), open(new Push())]
   await join(pull, push, transport)
   return [pull, push]
 }

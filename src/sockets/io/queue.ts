@@ -1,4 +1,4 @@
-/** A FIFO queue. All operations take constant amortised time, including removal from the middle. */
+/** A FIFO queue. Adding and removing take constant amortised time, also in the middle. */
 export class Queue<T> {
   #items: (T | undefined)[] = []
   #head = 0
@@ -18,6 +18,11 @@ export class Queue<T> {
   /** Returns the first item, or undefined if the queue is empty. */
   peek(): T | undefined {
     return this.#items[this.#head]
+  }
+
+  /** Whether any item passes the test. This takes linear time. */
+  some(test: (item: T) => boolean): boolean {
+    return this.#items.some((each) => each !== undefined && !this.#removed?.has(each) && test(each))
   }
 
   /** Removes and returns the first item, or undefined if the queue is empty. */

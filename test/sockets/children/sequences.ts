@@ -116,6 +116,7 @@ const OPTIONS: Record<string, readonly unknown[]> = {
   linger: [0, 5],
   sendTimeout: [-1, 0, 10],
   receiveTimeout: [-1, 0, 10],
+  concurrentReceives: [true, true, false],
   sendHighWaterMark: [0, 1, 1000],
   receiveHighWaterMark: [0, 1, 1000],
   immediate: [true, false],

@@ -13,14 +13,15 @@ async function run(body: string): Promise<Outcome> {
 }
 
 describe('starting an actor task', () => {
-  it('warns once if the task uses an export with an everyday name, but not of its own variable', async () => {
-    const { code, stdout, stderr } = await run(`
+  it('fails if the task uses an outer variable that is named like an export, but not its own', async () => {
+    const { code, stdout } = await run(`
       const version = 'mine'
-      const task = (pipe) => { const socket = pipe; zsock.signal(socket, 0); zstr.send(socket, version); czmq.poll }
-      for (const actor of [zactor.new(task), zactor.new(task)]) console.log(zstr.recv(actor) === 'mine')
+      attempt(() => zactor.new((pipe) => { const socket = pipe; zstr.send(socket, version) }))
+      const task = (pipe, mine) => { zsock.signal(pipe, 0); zstr.send(pipe, mine + ' ' + typeof czmq.version) }
+      console.log(zstr.recv(zactor.new(task, version)))
       process.exit()`)
-    assert.deepEqual({ code, stdout }, { code: 0, stdout: 'false\nfalse\n' })
-    assert.deepEqual(stderr.match(/A task uses '\w+'/g), ["A task uses 'version'"])
+    assert.equal(code, 0)
+    assert.match(stdout, /version is not defined.*as args, or write czmq\.version.*\nmine string\n$/s)
   })
 
   it('says how to start an actor of C, and why a relative import fails', async () => {

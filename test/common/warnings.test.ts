@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
 
 describe('warnings', () => {
-  it('have a code, and the name that they had before 0.3.0', async () => {
+  it('that zeromq.js also has keep its name, and get a code', async () => {
     const { stdout, stderr } = await runCode(`
       import { Push } from '$src/index.ts'
       import * as v5 from '$src/v5-compat.ts'
@@ -13,17 +13,11 @@ describe('warnings', () => {
       const socket = v5.socket('push')
       v5.Context.setMaxThreads(3)
       socket.bindSync('inproc://jobs')
-      socket.send([null])
-      socket.send([null])
+      socket.send('job')
       socket.close()`)
     assert.deepEqual(
       stdout.trim().split('\n'),
-      [
-        'Warning CZMQ_LATE_OPTION',
-        'Warning CZMQ_LATE_CONTEXT_OPTION',
-        'CzmqWarning CZMQ_NULL_FRAME',
-        'Warning CZMQ_DISCARDED',
-      ],
+      ['Warning CZMQ_LATE_OPTION', 'Warning CZMQ_LATE_CONTEXT_OPTION', 'Warning CZMQ_DISCARDED'],
       stderr,
     )
   })

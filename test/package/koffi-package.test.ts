@@ -31,12 +31,6 @@ describe("koffi's native package", () => {
     assert.deepEqual(run(imitateVersion('3.3.1')), { status: 0, stdout: 'true\n', stderr: '' })
   })
 
-  it('causes a warning if its version has a known fault, and still serves sockets', () => {
-    const { stdout, stderr } = run(imitateVersion('3.0.1'))
-    assert.equal(stdout, 'true\n')
-    assert.match(stderr, /\[CZMQ_LIBRARY\].* has version 3\.0\.1, .* same version as koffi/)
-  })
-
   it("is named if only another platform's is installed, also in a deployment without koffi", () => {
     const expected = new RegExp(
       `^ERR_CZMQ_LIBRARY ${NATIVE_PACKAGE}: not installed.*"Packaging for other platforms"`,

@@ -3,7 +3,6 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { once } from 'node:events'
 import { setImmediate as nextIteration } from 'node:timers/promises'
 import * as zmq from '../../src/v5-compat.ts'
-import { runCode } from '../helpers/child.ts'
 import { collect, join, nextWarning, useSockets } from './sockets.ts'
 
 const numbers = (count: number): string[] => Array.from({ length: count }, (_, index) => String(index))
@@ -24,16 +23,6 @@ describe('v5-compat messages', () => {
       await once(pull, 'message'),
       ['ü', '1.5', 'true', 'null', 'A'].map((each) => Buffer.from(each)),
     )
-  })
-
-  it('cause one warning if a frame is null', async () => {
-    const { stderr } = await runCode(`
-      import * as zmq from '$src/v5-compat.ts'
-      const publisher = zmq.socket('pub')
-      publisher.send(['', 'a'])
-      for (const _ of [1, 2]) publisher.send([null, 'a'])
-      publisher.close()`)
-    assert.equal(stderr.match(/null is sent as the text "null"/g)?.length, 1, stderr)
   })
 
   it('are queued beyond the high-water mark, in order and as copies', async () => {

@@ -1,5 +1,6 @@
 import { constants as system } from 'node:os'
 import { handleFailedReceive, transferFailureOf } from '../guards/failure.ts'
+import { refuseUnpairedFrame } from '../guards/multipart.ts'
 import { refuseMultipartIfConflating } from '../guards/sockets.ts'
 import { receiveFromActor } from '../handles/actor-pipe.ts'
 import type { Handle } from '../handles/handle.ts'
@@ -97,6 +98,7 @@ function sendToSocket(self: Zmsg, socket: Pointer, call: 'zmsg_send' | 'zmsg_sen
   const message = pointer(self)
   const size = C.zmsg_size(message)
   if (size > 1) refuseMultipartIfConflating(socket)
+  if (call === 'zmsg_send') refuseUnpairedFrame(socket, size)
   prepareSend(socket, call === 'zmsg_sendm')
   if (callInterruptibly(() => C[call]([message], socket), socket, SNDTIMEO) === 0) {
     markTaken(self)

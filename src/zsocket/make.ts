@@ -2,6 +2,7 @@ import { releaseWatchIfCrowded } from '../endpoints/handshake-watch.ts'
 import { noteStarted } from '../guards/context-start.ts'
 import { failure } from '../guards/failure.ts'
 import { forgetPeersOf } from '../guards/named-peers.ts'
+import { forgetRequestOptions } from '../guards/relaxed-requests.ts'
 import { filteredSockets } from '../guards/tcp-only-options.ts'
 import { refuseScheduling } from '../guards/thread-scheduling.ts'
 import { adopt, pointerOf } from '../handles/handle.ts'
@@ -29,6 +30,7 @@ export function createSocket(context: Zctx, type: number): Zsocket {
   registerSocket(pointer, isGlobalZctx(self) ? null : contextOf(self))
   removeSubscriptionLimit(pointer, type)
   forgetPeersOf(pointer)
+  forgetRequestOptions(pointer)
   filteredSockets.delete(pointer)
   return adopt(zsocketKind, pointer, context)
 }

@@ -142,7 +142,10 @@ describe('error messages', () => {
       await assert.rejects(request.receive({ timeout: 0 }), not('send a request first'))
       await assert.rejects(reply.send('x'), not('receive a request first'))
       await request.send('question')
-      await assert.rejects(request.send('again'), not('receive the reply first'))
+      await assert.rejects(
+        request.send('again'),
+        not('receive the reply first, or set both relaxed and correlate'),
+      )
       await reply.receive({ timeout: 30_000 })
       await assert.rejects(reply.receive({ timeout: 0 }), not('send the reply first'))
       assert.throws(() => zstr.recv(reply.handle), not('send the reply first'))

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { Pull, Push, Request, Router, types } from '../../src/index.ts'
+import { Pull, Push, Request, Router, types, zsock, zstr } from '../../src/index.ts'
 import { closeAll, codeOf, join, open, upTo } from './ends.ts'
 
 describe('a relaxed Request', () => {
@@ -59,6 +59,31 @@ describe('a relaxed Request', () => {
     await client.send('again')
     echo()
     assert.equal(String(await reply), 'again')
+  })
+})
+
+describe('relaxed without correlate', () => {
+  const REFUSAL = { code: 'EFSM', message: /set both relaxed and correlate/ }
+  afterEach(closeAll)
+
+  for (const correlate of [true, false])
+    it(`replaces no request until correlate is set to ${correlate}`, async () => {
+      const client = open(new Request({ relaxed: true }))
+      await join(open(new Router()), client, 'inproc')
+      await client.send('first')
+      await assert.rejects(client.send('second'), REFUSAL)
+      client.correlate = correlate
+      await client.send('second')
+    })
+
+  it('replaces no request in the namespaces', () => {
+    using _server = zsock.newRouter('inproc://relaxed')
+    using client = zsock.newReq('inproc://relaxed')
+    zsock.setReqRelaxed(client, 1)
+    zstr.send(client, 'first')
+    assert.throws(() => zstr.send(client, 'second'), REFUSAL)
+    zsock.setReqCorrelate(client, 1)
+    zstr.send(client, 'second')
   })
 })
 

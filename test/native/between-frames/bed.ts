@@ -58,6 +58,7 @@ export class Bed {
     this.socket = this.#open(role.type, 'tested', this.isInproc ? 1 : ROOMY)
     zsock.setSndtimeo(this.socket, SEND_TIMEOUT_MS)
     if (role.option) zsock[role.option](this.socket, 1)
+    if (role.option === 'setReqRelaxed') zsock.setReqCorrelate(this.socket, 0)
     if (link.attachment === 'immediate') zsock.setImmediate(this.socket, 1)
     subscribe(this.socket, role.type)
   }

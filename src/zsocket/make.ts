@@ -10,7 +10,7 @@ import { globalContext, isGlobalZctx, type Zsocket, zsocketKind } from '../handl
 import { canStart, contextOf } from '../raw/compat/zctx-state.ts'
 import { C } from '../raw/index.ts'
 import { inheritMessageLimit } from '../raw/io/context-limit.ts'
-import { removeSubscriptionLimit } from '../raw/io/subscriptions.ts'
+import { setSubscriptionDefaults } from '../raw/io/subscriptions.ts'
 import { registerSocket } from '../raw/threads/socket-lingers.ts'
 import { openCzmqSocket } from '../raw/threads/worker-cleanup.ts'
 import { cast, type Pointer } from '../raw/types.ts'
@@ -28,7 +28,7 @@ export function createSocket(context: Zctx, type: number): Zsocket {
   if (!pointer) throw failure('zmq_socket')
   noteStarted(context)
   registerSocket(pointer, isGlobalZctx(self) ? null : contextOf(self))
-  removeSubscriptionLimit(pointer, type)
+  setSubscriptionDefaults(pointer, type)
   forgetPeersOf(pointer)
   forgetRequestOptions(pointer)
   filteredSockets.delete(pointer)

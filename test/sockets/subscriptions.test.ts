@@ -1,10 +1,26 @@
 import assert from 'node:assert/strict'
-import { Publisher, Subscriber, XPublisher, XSubscriber, zmq } from '../../src/index.ts'
+import { capability, Publisher, Subscriber, XPublisher, XSubscriber, zmq } from '../../src/index.ts'
 import { describePatched } from '../helpers/patched.ts'
 import { closeAll, codeOf, join, open } from './ends.ts'
 
 describe('subscriptions:', () => {
   afterEach(closeAll)
+
+  it('data of an XSubscriber arrives whole, or is refused, if a later frame looks like one', async () => {
+    const [publisher, subscriber] = [open(new XPublisher()), open(new XSubscriber())]
+    await join(publisher, subscriber, 'inproc')
+    for (const first of ['\0', '\x01']) {
+      const [unsafe, safe] = [
+        ['ack', `${first}data`, 'end'],
+        ['ack', `-${first}data`, 'end'],
+      ]
+      if (!capability.draft)
+        await assert.rejects(subscriber.send(unsafe), { code: 'ENOTSUP', message: /another byte/ })
+      const sent = capability.draft ? unsafe : safe
+      await subscriber.send(sent)
+      assert.deepEqual((await publisher.receive()).map(String), sent)
+    }
+  })
 
   it('a Subscriber with invertMatching needs no subscription', async () => {
     const options = { invertMatching: true }

@@ -5,6 +5,7 @@ import { native } from '../binding/native.ts'
 import { DONTWAIT, EVENTS, ROUTER_MANDATORY, SNDMORE } from '../generated/constants.ts'
 import { lastErrno } from '../library/errno.ts'
 import type { Pointer } from '../types.ts'
+import { hasDrafts } from './libzmq-build.ts'
 import { readInteger, writeInteger } from './socket-option-access.ts'
 
 /**
@@ -48,7 +49,7 @@ const SKIPPED_FRAME: DiscardedFrame = { flags: 32 | 64, content: '' }
 export function hasPeer(router: Pointer, id: Uint8Array, isInprocOnly: boolean): boolean {
   // Makes libzmq register the peers that have connected meanwhile
   readInteger(router, EVENTS)
-  if (native.zmq_has('draft') === 1) return native.zmq_socket_get_peer_state(router, id, id.length) !== -1
+  if (hasDrafts()) return native.zmq_socket_get_peer_state(router, id, id.length) !== -1
   const last = isInprocOnly ? SKIPPED_FRAME : PONG
   const isMandatory = !canStartMessage(router, randomBytes(16), last)
   writeInteger(router, ROUTER_MANDATORY, 1)

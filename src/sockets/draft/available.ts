@@ -1,5 +1,5 @@
 import { CzmqError } from '../../common/errors.ts'
-import { C } from '../../raw/index.ts'
+import { hasDrafts } from '../../raw/io/libzmq-build.ts'
 import { SocketType } from '../socket-types.ts'
 
 /**
@@ -11,7 +11,7 @@ import { SocketType } from '../socket-types.ts'
 export function requireDraftType<Name extends keyof typeof SocketType>(
   name: Name,
 ): (typeof SocketType)[Name] {
-  if (C.zmq_has('draft') === 1) return SocketType[name]
+  if (hasDrafts()) return SocketType[name]
   throw new CzmqError(
     'ERR_CZMQ_SYMBOL',
     `${name} is a draft socket type: the loaded libzmq was built without drafts`,

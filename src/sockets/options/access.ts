@@ -23,8 +23,8 @@ export function isWriteOnly({ access, unreadable }: SocketOption): boolean {
 }
 
 /** Returns the default of an option that libzmq cannot read. */
-export function initialValue({ option, defaultsToTrue }: OptionProperty): OptionValue {
-  return option.type === 'flag' ? defaultsToTrue === true : null
+export function initialValue({ option, defaultFlag }: OptionProperty): OptionValue {
+  return option.type === 'flag' ? (defaultFlag?.() ?? false) : null
 }
 
 /** Reads an option from libzmq. */

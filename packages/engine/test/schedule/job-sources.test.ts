@@ -95,7 +95,7 @@ describe('the scheduler, with generated work', () => {
       })
   }
 
-  it('returns each result once, while engines die and are replaced', () =>
+  it('returns each result once, while engines end batches early, die and are replaced', () =>
     forEachSeed(async (host, random) => {
       const settings = { concurrency: random.pick(1, 1, 3), maxTasks: random.pick(undefined, undefined, 50) }
       const engines = (await host.startEngines(1 + random.below(3), settings)).with({ retries: 1000 })
@@ -108,7 +108,7 @@ describe('the scheduler, with generated work', () => {
         const job = host.jobs[random.below(host.jobs.length)]
         if (job === undefined) return
         if (random.chance(2)) host.kill(job.engine)
-        else host.reply(job, itemMs)
+        else host.reply(job, random.chance(5) ? 100 * itemMs : itemMs, random.pick(undefined, 1, 7))
       })
     }))
 

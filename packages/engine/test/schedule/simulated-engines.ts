@@ -13,6 +13,8 @@ export interface ReceivedJob {
   readonly kind: number
   /** The first argument of a task or a built-in call, or the items of a batch. */
   readonly items: readonly unknown[]
+  /** Whether the engine may end the batch early. */
+  readonly hasLimit: boolean
 }
 
 export class SimulatedHost implements StartableLink {
@@ -41,15 +43,26 @@ export class SimulatedHost implements StartableLink {
     if (kind === KIND.RESTART) queueMicrotask(() => this.kill(engine))
     if (!TASK_KINDS.has(kind)) return
     const [, args] = JSON.parse(String(body))
-    const [first] = kind === KIND.CALL ? [args] : args
-    const job = { engine, task, kind, items: kind === KIND.LIST ? first : [first] }
+    const [first, limit] = kind === KIND.CALL ? [args] : args
+    const job = {
+      engine,
+      task,
+      kind,
+      items: kind === KIND.LIST ? first : [first],
+      hasLimit: limit !== undefined,
+    }
     this.jobs.push(job)
     this.onJob(job)
   }
 
-  /** Finishes a job, whose items have taken `itemMs` each. */
-  reply(job: ReceivedJob, itemMs: number): void {
-    const { engine, task, items } = job
+  /**
+   * Finishes a job, whose items have taken `itemMs` each.
+   *
+   * @param maxItems the number of items after which a batch with a limit ends
+   */
+  reply(job: ReceivedJob, itemMs: number, maxItems?: number): void {
+    const { engine, task, hasLimit } = job
+    const items = hasLimit ? job.items.slice(0, maxItems) : job.items
     this.jobs.splice(this.jobs.indexOf(job), 1)
     const [kind, body] = job.kind === KIND.LIST ? [KIND.VALUES, [items, {}]] : [KIND.VALUE, items[0]]
     this.#emit({ kind, engine, task, time: itemMs * items.length }, body)

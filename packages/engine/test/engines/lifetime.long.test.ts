@@ -258,23 +258,19 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
     )
   })
 
-  it('warns and drops an engine whose setup fails after restart(), and keeps using the other engines', async () => {
+  it('warns of an engine whose setup fails after restart(), and uses the other engines until it returns', async () => {
     const path = join(folder(), 'broken')
     const engines = await local({ count: 2, setup: [failIfExists, path] })
     writeFileSync(path, '')
-    const warning = nextWarning(/given up/)
+    const warning = nextWarning(/until a later attempt succeeds/)
     const dropped = engines.at(0) as Engine
     await rejects(dropped.restart(), /no model/)
     match(await warning, /^The setup of node-\d+ failed: no model/)
     deepEqual(await engines.map((n: number) => n, [1, 2]).toArray(), [1, 2])
 
-    // Fixing the error does not bring the engine back
+    equal(engines.length, 1)
     rmSync(path)
-    await until(() => engines.length === 1)
-    await rejects(dropped.restart())
-
-    match(await warning, /Fix the error, then call engines\.add\(await Engines\.start\(…\)\)$/)
-    engines.add(await local({ setup: [failIfExists, path] }))
+    await until(() => engines.length === 2)
     deepEqual(await Promise.all([...engines].map((engine) => engine.run(() => factor))), [7, 7])
   })
 

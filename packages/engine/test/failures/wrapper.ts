@@ -5,7 +5,7 @@ import { join } from 'node:path'
 export interface Wrapper {
   /** The script's path. */
   readonly command: string
-  /** Makes the script fail once. Later starts succeed, so the engine is not given up if the test stalls. */
+  /** Makes the script fail once. Later starts succeed, so the engine is not down if the test stalls. */
   failNextStart(): void
 }
 

@@ -52,7 +52,7 @@ describeEngines('a map over a collection', { count: 2 }, (engines) => {
   it('sees every change through an iterator', async () => {
     const list = range(20)
     const results: number[] = []
-    for await (const item of engines().map(echo, list.values(), { window: 1 }))
+    for await (const item of engines().map(echo<number>, list.values(), { window: 1 }))
       if (results.push(item) === 1) list.splice(10, 10, 99)
     deepEqual(results, [...range(10), 99])
   })

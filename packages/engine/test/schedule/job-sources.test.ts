@@ -140,7 +140,7 @@ describe('the scheduler, with generated work', () => {
 
       const echo = createEcho()
       const earlier = range(random.below(6)).map(() =>
-        random.pick<Engines | Engine>(engine, engines).run(random.pick(echo, createEcho()), 0),
+        random.pick<Pick<Engines, 'run'>>(engine, engines).run(random.pick(echo, createEcho()), 0),
       )
       const work = [...earlier, engine.set({ a: 1 }), engines.run(echo, 1), engines.map(echo, [1]).toArray()]
       await drive(host, Promise.all(work), () => host.jobs[0] && host.reply(host.jobs[0], 30))

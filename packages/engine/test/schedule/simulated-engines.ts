@@ -90,6 +90,6 @@ export class SimulatedHost implements StartableLink {
 let functionCount = 0
 
 /** Returns a function whose duration the scheduler does not know yet. */
-export function createEcho(): <T>(item: T) => T {
-  return new Function('item', `return item // ${++functionCount}`) as <T>(item: T) => T
+export function createEcho(): (item: number) => number {
+  return new Function('item', `return item // ${++functionCount}`) as (item: number) => number
 }

@@ -1,0 +1,78 @@
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { Forwarder } from '../../../../test/helpers/forwarder.ts'
+import { portOf } from '../../../../test/helpers/port.ts'
+import { until } from '../../../../test/helpers/until.ts'
+import { ConnectionLost, type ContextOptions, current, ping } from '../../src/index.ts'
+import { freeAddress } from '../helpers/address.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { TRANSPORTS } from '../helpers/transports.ts'
+
+for (const { name: transport, options: sockets } of TRANSPORTS)
+  describe(`a sent call during an outage, over ${transport}`, () => {
+    const { also, context, daemon: start } = useFixtures()
+
+    async function connect(options: ContextOptions = {}) {
+      const listeners = new Set<(event: string) => unknown>()
+      const signals: AbortSignal[] = []
+      const gate = deferred<string>()
+      const service = {
+        work(): Promise<string> {
+          signals.push(current().signal)
+          return gate.promise
+        },
+        async subscribe(listener: (event: string) => unknown): Promise<void> {
+          listeners.add(listener)
+          signals.push(current().signal)
+          await once(current().ending, 'abort')
+          listeners.delete(listener)
+        },
+      }
+      const daemon = await start({ ...sockets, grace: 0 })
+      for (const name of ['com.foo.it', 'org.czmq.it']) daemon.provide(name, service)
+      const line = also(new Forwarder(daemon.address))
+      const address = await line.start(portOf(await freeAddress()))
+      const com = context({ ...sockets, ...options })
+      const proxy = com.connect<typeof service>(address, 'com.foo.it')
+      const builtIn = com.connect<typeof service>(address, 'org.czmq.it')
+      return { builtIn, gate, line, listeners, proxy, signals }
+    }
+
+    it('waits for its result, while a built-in call fails and runs on', async () => {
+      const { builtIn, gate, line, proxy, signals } = await connect()
+      const [job, command] = [proxy.work(), assert.rejects(builtIn.work(), ConnectionLost)]
+      await until(() => signals.length === 2)
+      line.cut()
+      await command
+      line.restore()
+      // The first ping precedes the messages that are repeated after a reconnection
+      await ping(proxy)
+      await ping(proxy)
+      assert.ok(signals.every((each) => !each.aborted))
+      gate.resolve('done')
+      assert.equal(await job, 'done')
+    })
+
+    it('fails after a second if nothing listens', async () => {
+      const { line, proxy, signals } = await connect({ linger: 600_000 })
+      const failure = assert.rejects(proxy.work(), ConnectionLost)
+      await until(() => signals.length === 1)
+      line.close()
+      await failure
+    })
+
+    it('is cancelled after a patience that is set, and its listener can be registered again', async () => {
+      const { line, listeners, proxy, signals } = await connect({ patience: 0 })
+      const heard: string[] = []
+      const listener = (event: string): number => heard.push(event)
+      const failure = assert.rejects(proxy.subscribe(listener), ConnectionLost)
+      await until(() => signals.length === 1)
+      line.cut()
+      await failure
+      proxy.subscribe(listener).catch(() => undefined)
+      line.restore()
+      await until(() => signals.length === 2 && signals[0]?.aborted === true)
+      await Promise.all([...listeners].map((each) => each('order 7')))
+      assert.deepEqual(heard, ['order 7'])
+    })
+  })

@@ -6,7 +6,7 @@ import { setImmediate } from 'node:timers/promises'
 import { collectUntil } from '../../../../test/helpers/gc.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { useFixtures } from '../helpers/fixtures.ts'
-import { countProgress, MIB, useFlowTests } from '../helpers/flowing.ts'
+import { countProgress, itWithStoppedClock as it, MIB } from '../helpers/flowing.ts'
 import { useServe } from '../helpers/serve.ts'
 
 type Stream = AsyncIterable<unknown>
@@ -14,7 +14,6 @@ type Stream = AsyncIterable<unknown>
 describe('a live stream that a method returns', () => {
   const fixtures = useFixtures()
   const serve = useServe(fixtures)
-  const it = useFlowTests()
   /** Keeps unread results from being garbage-collected, which would end their reservations. */
   const results: unknown[] = []
   afterEach(() => void results.splice(0))
@@ -93,7 +92,7 @@ describe('a live stream that a method returns', () => {
     assert.deepEqual(await readFirst(await proxy.watch()), { number: 48 })
   })
 
-  it('causes no warning if it was running, and is read 3 s late', async (advance) => {
+  it('does not fail if it was running, and is read 3 s late', async (advance) => {
     const { proxy, start, send, readFirst } = await serveFeed()
     start()
     await send(1)

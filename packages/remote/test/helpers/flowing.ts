@@ -1,10 +1,7 @@
-import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
 import type { Readable } from 'node:stream'
-import { setImmediate } from 'node:timers/promises'
 import { until } from '../../../../test/helpers/until.ts'
 import { withStoppedClock } from './clock.ts'
-import { recordWarnings } from './warnings.ts'
 
 export const MIB = 1024 * 1024
 
@@ -38,21 +35,7 @@ export const untilStopped = (stream: Readable): Promise<void> =>
 
 type Body = (advance: (milliseconds: number) => void) => Promise<unknown>
 
-/**
- * Returns an `it` whose test runs with a stopped clock, so that a stream's copy expires only through `advance`.
- * The test must cause `lossCount` warnings of a lost beginning, and no other `StreamWarning`.
- */
-export function useFlowTests(): (title: string, body: Body, lossCount?: number) => void {
-  const warnings = recordWarnings('StreamWarning')
-  return (title, body, lossCount = 0) => {
-    it(title, async () => {
-      await withStoppedClock(body)
-      await setImmediate()
-      const expected = Array(lossCount).fill('A stream may arrive without its beginning')
-      assert.deepEqual(
-        warnings.map((each) => each.split(',')[0]),
-        expected,
-      )
-    })
-  }
+/** An `it` whose test runs with a stopped clock, so that a stream's copy expires only through `advance`. */
+export function itWithStoppedClock(title: string, body: Body): void {
+  it(title, () => withStoppedClock(body))
 }

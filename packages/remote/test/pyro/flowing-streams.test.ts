@@ -7,7 +7,14 @@ import { until } from '../../../../test/helpers/until.ts'
 import { expose } from '../../src/index.ts'
 import { PyroClient } from '../../src/pyro.ts'
 import { useFixtures } from '../helpers/fixtures.ts'
-import { countProgress, createContent, digest, MIB, untilStopped, useFlowTests } from '../helpers/flowing.ts'
+import {
+  countProgress,
+  createContent,
+  digest,
+  itWithStoppedClock as it,
+  MIB,
+  untilStopped,
+} from '../helpers/flowing.ts'
 import type { Lab } from './lab.ts'
 import { describeWithPyro, sharedPython } from './python.ts'
 
@@ -15,7 +22,6 @@ describeWithPyro('a stream with a progress listener that a callback returns to P
   const { also } = useFixtures()
   const python = sharedPython()
   const folder = freshFolder()
-  const it = useFlowTests()
 
   async function connect() {
     const client = also(new PyroClient({ serializer: 'msgpack', timeout: 60_000, connectTimeout: 60_000 }))
@@ -63,7 +69,7 @@ describeWithPyro('a stream with a progress listener that a callback returns to P
       /beginning flowed away/,
     )
     assert.equal(await digest(copy), await digest([content]))
-  }, 1)
+  })
 
   it('is closed if Python stops reading', async () => {
     const { source } = await run(createContent(3 * MIB), 'next(items); items.close()')

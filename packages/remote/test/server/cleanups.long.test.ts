@@ -41,8 +41,8 @@ describe('a cleanup that needs more than a second', () => {
     assert.equal(state.isSaved, true)
   })
 
-  it('ends before close() resolves if grace has time left', async () => {
-    const { wasSavedAtClose, warnings } = await closeWhileSaving({ grace: 600_000 })
+  it('ends before close() resolves with the default grace', async () => {
+    const { wasSavedAtClose, warnings } = await closeWhileSaving({ grace: undefined as never })
     assert.deepEqual({ wasSavedAtClose, warnings }, { wasSavedAtClose: true, warnings: [] })
   })
 })

@@ -4,7 +4,7 @@
 
 import { runDetached } from '../common/async-scope.ts'
 import { warnOnce } from '../common/warn-once.ts'
-import { type LocalUse, warnOfLocalWrite } from './member.ts'
+import { describeLocalWrite, type LocalUse } from './member.ts'
 import type { CallOptions, Route } from './route.ts'
 
 /** The maximum number of routes that wait for a report. Beyond it, the oldest is forgotten. */
@@ -92,4 +92,12 @@ function warnOfLocalRead(member: string, property: string): void {
       detail: `The peer has now reported that ${JSON.stringify(member)} is an attribute.\nFurther cases are not reported.`,
     },
   )
+}
+
+function warnOfLocalWrite(property: string): void {
+  warnOnce(describeLocalWrite(property), {
+    type: 'AttributeWarning',
+    code: 'CZMQ_REMOTE_LOCAL_PROPERTY',
+    key: 'write',
+  })
 }

@@ -4,7 +4,7 @@ import { promisify } from 'node:util'
 import { collectGarbage } from '../../../../test/helpers/gc.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { getBinding } from '../../src/client/proxy.ts'
-import { AccessDenied, call, expose, Nameserver, ping, type Remote } from '../../src/index.ts'
+import { AccessDenied, assign, call, expose, Nameserver, ping, type Remote } from '../../src/index.ts'
 import { useFixtures } from '../helpers/fixtures.ts'
 import { startTypeScript } from '../helpers/programs.ts'
 import { useServe } from '../helpers/serve.ts'
@@ -157,24 +157,41 @@ describe('a proxy tells attributes from methods', () => {
 })
 
 describe('a change to a part of an attribute', () => {
+  const serve = useServe()
   const { also } = useFixtures()
 
-  for (const change of [
-    'an assignment',
-    'an assignment before the first call',
-    'a nested assignment',
-    'a deletion',
-  ])
-    it(`warns once that ${change} does not reach the service`, async () => {
-      const program = also(startTypeScript(join(import.meta.dirname, '../helpers/local-writes.ts'), [change]))
-      assert.equal(await program.readLine(), '[]')
-      const [warning, ...others] = JSON.parse(await program.readLine()) as string[]
-      assert.match(
-        String(warning),
-        /^CZMQ_REMOTE_LOCAL_PROPERTY: The change to "limit" does not reach the service/,
-      )
-      assert.deepEqual(others, [])
-    })
+  it('throws if the attribute is known, and assign reaches the service', async () => {
+    let settings = { limit: 90, night: { limit: 60 } }
+    const heater = {
+      get settings() {
+        return settings
+      },
+      set settings(value) {
+        settings = value
+      },
+    }
+    const { proxy } = await serve(expose(heater, { settings: { settable: true } }))
+    const refusal = {
+      name: 'TypeError',
+      message: /^The change to "limit" does not reach the service.* assign/,
+    }
+    assert.throws(() => Reflect.set(proxy.settings, 'limit', 40), refusal)
+    assert.throws(() => Reflect.set(Reflect.get(proxy.settings, 'night') as object, 'limit', 40), refusal)
+    assert.throws(() => Reflect.deleteProperty(proxy.settings, 'limit'), refusal)
+    await assign(proxy, 'settings', { ...(await proxy.settings), limit: 40 })
+    assert.equal(settings.limit, 40)
+  })
+
+  it('warns once if the member is known to be an attribute only later', async () => {
+    const program = also(startTypeScript(join(import.meta.dirname, '../helpers/local-writes.ts'), []))
+    assert.equal(await program.readLine(), '[]')
+    const [warning, ...others] = JSON.parse(await program.readLine()) as string[]
+    assert.match(
+      String(warning),
+      /^CZMQ_REMOTE_LOCAL_PROPERTY: The change to "limit" does not reach the service/,
+    )
+    assert.deepEqual(others, [])
+  })
 })
 
 describe('a stored member of an object by reference', () => {

@@ -1,5 +1,5 @@
 // Sets properties of a proxy's members. Prints the warnings after correct uses, and again after changing a part
-// of an attribute. Usage: `local-writes.ts CHANGE`.
+// of an attribute.
 import { setImmediate } from 'node:timers/promises'
 import { Context, Daemon, expose, type Remote } from '../../src/index.ts'
 
@@ -8,7 +8,7 @@ process.removeAllListeners('warning').on('warning', (warning: Error & { code?: s
   warnings.push(`${warning.code}: ${warning.message}`)
 })
 const heartbeat = { timeout: 60_000 }
-const service = expose({ settings: { limit: 90, night: { limit: 60 } }, total: () => 1 }, { settings: {} })
+const service = expose({ settings: { limit: 90 }, total: () => 1 }, { settings: {} })
 await using daemon = await Daemon.start({ address: 'tcp://127.0.0.1:*', heartbeat })
 daemon.provide('com.foo.heater', service)
 
@@ -24,22 +24,6 @@ async function printWarnings(use: Use): Promise<void> {
   console.log(JSON.stringify(warnings))
 }
 
-const afterCall =
-  (use: Use): Use =>
-  async (heater) => {
-    await heater.total()
-    await use(heater)
-  }
-const assignLimit: Use = ({ settings }) => [40, 50].map((each) => Reflect.set(settings, 'limit', each))
-const CHANGES: Record<string, Use> = {
-  'an assignment': afterCall(assignLimit),
-  'an assignment before the first call': assignLimit,
-  'a nested assignment': afterCall(({ settings }) =>
-    Reflect.set(Reflect.get(settings, 'night') as object, 'limit', 40),
-  ),
-  'a deletion': afterCall(({ settings }) => Reflect.deleteProperty(settings, 'limit')),
-}
-
 await printWarnings(async ({ settings, total }) => {
   Object.assign(total, { label: 'before the first call' })
   await total()
@@ -48,4 +32,4 @@ await printWarnings(async ({ settings, total }) => {
   Object.assign(settings, { __esModule: true, [Symbol('tag')]: 1, reset: () => undefined })
   Reflect.deleteProperty(settings, 'reset')
 })
-await printWarnings(CHANGES[process.argv[2] ?? ''] as Use)
+await printWarnings(({ settings }) => [40, 50].map((each) => Reflect.set(settings, 'limit', each)))

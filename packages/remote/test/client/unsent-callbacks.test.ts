@@ -17,6 +17,15 @@ describe('a callback that the service does not await', () => {
     assert.match(lines.at(-1) ?? '', /^CZMQ_REMOTE_CALLBACK_NOT_SENT: .* was not called: "TypeError: .*Order/)
   })
 
+  it("causes one warning if its client's backlog refuses it after the call has ended", async () => {
+    const lines = await runAndListWarnings(`let listener
+      const shop = await serve({ listen: (each) => void (listener = each) }, { maxUnread: 1000 })
+      await shop.listen(() => undefined)
+      const page = Buffer.alloc(2000)
+      await Promise.allSettled([1, 2, 3, 4].map(() => listener(page)))`)
+    assert.match(lines.join('\n'), /^CZMQ_REMOTE_CALLBACK_NOT_SENT: .* was not called: "Busy: [^\n]*$/)
+  })
+
   it('causes no warning if it throws a TypeError at the client', async () => {
     const lines = await runAndListWarnings(`const shop = await serve({
         order: (listener) => listener().catch((error) => error.type),

@@ -18,12 +18,12 @@ describe('values passed by copy', () => {
     assert.deepEqual([error?.constructor, String(error)], [Error, 'TypeError: Failed'])
   })
 
-  it('the arguments of a declared one-way method are not copied before the connection is made', async () => {
+  it('the arguments of a declared one-way method are copied while the connection is made', async () => {
     const [daemon, received, bytes] = [await start(), deferred<Buffer>(), Buffer.from('old')]
     daemon.provide('com.foo.it', { put: received.resolve }, { methods: { put: { oneway: true } } })
     const sent = invoke(context().connect(daemon.address, 'com.foo.it'), 'put', [bytes])
     bytes.write('new')
     await sent
-    assert.equal(String(await received.promise), 'new')
+    assert.equal(String(await received.promise), 'old')
   })
 })

@@ -91,7 +91,7 @@ describe('instances of a service class', () => {
         if (!isQueued) await ping(connect())
         oneway(stock).count()
         assert.equal(await connect().count(), 2)
-        if (first === 'two-way') await assert.rejects(async () => stock.count(), SessionExpired)
+        if (first !== 'none') await assert.rejects(async () => stock.count(), SessionExpired)
         assert.equal(await stock.count(), 3)
         assert.equal(warnings.length, first === 'none' ? 0 : 1, warnings.join())
       })

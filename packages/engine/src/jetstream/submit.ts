@@ -44,6 +44,8 @@ export class Submission {
       await this.#takeAll(items)
       while (this.#isUnfinished) await this.#nextConfirmation()
       if (this.#failures.length > 0) throw this.#failures[0]
+      await writer.setCount(this.#count, signal)
+      return this.#count
     } catch (error) {
       // Finish storing the tasks of the earlier items before throwing, because the caller may close the queue
       // as soon as it gets the error
@@ -55,9 +57,6 @@ export class Submission {
       if (!signal.aborted && !this.#isUnfinished) await stopped
       throw error
     }
-
-    await writer.setCount(this.#count, signal)
-    return this.#count
   }
 
   /** Calls a function once no task is being written. Writes can outlast a `run` that has failed. */

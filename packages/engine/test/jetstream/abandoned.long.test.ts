@@ -75,7 +75,7 @@ describeNats('a run that is refused or ends early', function (nats) {
       await storeResults([0, 1, 2, 3, 4])
       await queue.submit(twice, range(8), { id: 'a' })
       const before = await getLastWrites()
-      const other = range(7).map((item) => item + 100)
+      const other = range(8).map((item) => item + 100)
       const window = kind === 'array' || kind === 'set' ? 2 : 100
       await rejects(queue.submit(twice, toSource(other), { id: 'a' }), /item 5 is different/)
       await rejects(queue.map(twice, toSource(other), { id: 'a', window }).toArray(), /item 5 is different/)
@@ -117,9 +117,8 @@ describeNats('a run that is refused or ends early', function (nats) {
       deepEqual(await queue.results('a').toArray(), range(6).map(twice))
       await rejects(run(failAfter(9)), /damaged/)
       await rejects(collect(queue.results('a').settled()), /stopped after 9 items/)
-      await run(range(2))
-      await warnings.expect(/shortens the batch a to 2 items/)
-      deepEqual(await queue.results('a').toArray(), [0, 2])
+      await run(range(9))
+      deepEqual(await queue.results('a').toArray(), range(9).map(twice))
     })
 
   it('keeps readers waiting while it adds items', async () => {
@@ -159,18 +158,6 @@ describeNats('a run that is refused or ends early', function (nats) {
       range(8).map(twice),
     )
   })
-
-  for (const method of ['submit', 'map'] as const)
-    it(`warns once if its ${method} shortens the batch, and keeps the other results`, async () => {
-      await storeResults([])
-      for (const count of [6, 2, 2, 6]) {
-        if (method === 'map') await queue.map(twice, range(count), { id: 'a' }).toArray()
-        else await queue.submit(twice, range(count), { id: 'a' })
-        deepEqual(await queue.results('a').toArray(), range(count).map(twice))
-      }
-      equal(warnings.all.length, 1)
-      await warnings.expect(/shortens the batch a from 6 to 2 items/)
-    })
 
   it('extends keep if it is left before it has submitted a task', async () => {
     await storeResults([])

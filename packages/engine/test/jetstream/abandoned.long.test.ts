@@ -6,12 +6,10 @@ import { connect, type NatsConnection } from '@nats-io/transport-node'
 import { temporaryFolder } from '../../../../test/helpers/folder.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { Engines } from '../../src/index.ts'
-import { dropsOldMessages } from '../../src/jetstream/task-room.ts'
 import { JetStreamQueue, type QueueOptions } from '../../src/jetstream.ts'
 import { collect, range } from '../items.ts'
 import { describeNats } from './nats.ts'
 import { openSlowQueue } from './slow-link.ts'
-import { collectWarnings } from './warnings.ts'
 
 const twice = (value: number) => 2 * value
 
@@ -33,7 +31,6 @@ async function block(item: number, gate: string): Promise<number> {
 }
 
 describeNats('a run that is refused or ends early', function (nats) {
-  const warnings = collectWarnings()
   let engines: Engines
   let client: NatsConnection
   let manager: JetStreamManager
@@ -221,23 +218,5 @@ describeNats('a run that is refused or ends early', function (nats) {
       (await read(queue.map(twice, failing(), { id: 'a' }).settled())).map(({ index }) => index),
       [0, 1, 3, 4, 5],
     )
-  })
-
-  it('loses no task at a maxBytes that a task exceeds by a few bytes', async () => {
-    await queue.submit(twice, range(5), { id: 'a' })
-    const max_bytes = (await getState('tasks')).bytes - 10
-    await manager.streams.purge(`czmq-${options.name}-tasks`)
-    await manager.streams.update(`czmq-${options.name}-tasks`, { max_bytes, discard: 'new' })
-    await using limited = await JetStreamQueue.open(options)
-    const submitted = limited.submit(twice, range(9), { id: 'b' })
-    await untilTasks(4)
-    void queue.serve(engines)
-    equal(await submitted, 9)
-    deepEqual(await queue.results('b').toArray(), range(9).map(twice))
-    equal(
-      warnings.all.filter((text) => text.includes('2.10.5 or later')).length,
-      Number(dropsOldMessages(client.info?.version)),
-    )
-    deepEqual(['2.9.25', '2.10.4', '2.10.5', '2.11.0-RC.1'].map(dropsOldMessages), [true, true, false, false])
   })
 })

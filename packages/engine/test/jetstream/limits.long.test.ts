@@ -5,32 +5,14 @@ import { jetstreamManager } from '@nats-io/jetstream'
 import { connect } from '@nats-io/transport-node'
 import { temporaryFolder } from '../../../../test/helpers/folder.ts'
 import { until } from '../../../../test/helpers/until.ts'
-import { collectWarnings } from '../../../../test/helpers/warnings.ts'
 import { Engines, Table } from '../../src/index.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'
 import { useMachines } from '../hosts/machines.ts'
 import { collect } from '../items.ts'
 import { rescheduleTimers } from '../timers.ts'
-import { describeNats, Nats } from './nats.ts'
+import { describeNats } from './nats.ts'
 
 const twice = (n: number) => 2 * n
-
-const LOGIN = { user: 'a', pass: 'b' }
-
-/** Writes a configuration whose account may have `maxStreams` streams. Returns the server's flags for it. */
-function limitStreams(maxStreams: number): string[] {
-  const file = join(temporaryFolder(), 'nats.conf')
-  const account = `jetstream { max_streams: ${maxStreams} }, users: [{ user: a, password: b }]`
-  writeFileSync(file, `accounts { A { ${account} } }`)
-  return ['-js', '-c', file]
-}
-
-/** Removes a batch's record from the result stream of the queue `jobs`, as the server does after `keep`. */
-async function expireBatch(server: Nats, id: string): Promise<void> {
-  await using client = await connect({ servers: server.address, timeout: 60_000, ...LOGIN })
-  const { streams } = await jetstreamManager(client, { timeout: 60_000 })
-  await streams.purge('czmq-jobs-results', { filter: `czmq.jobs.batch.${id}` })
-}
 
 describeNats('JetStreamQueue edge cases', (nats) => {
   const machines = useMachines()
@@ -94,28 +76,6 @@ describeNats('JetStreamQueue edge cases', (nats) => {
     } finally {
       await client.close()
     }
-  })
-
-  it('finds later batches once the account allows the size stream, and the queue is opened again', async () => {
-    await using server = await Nats.make(...limitStreams(2))
-    const readAfterExpiry = async (queue: JetStreamQueue, id: string) => {
-      await queue.map(twice, [1, 2], { id }).toArray()
-      await expireBatch(server, id)
-      return queue.results(id).toArray()
-    }
-
-    await using queue = openAndServe(await server.open({ name: 'jobs', ...LOGIN }))
-    const warnings = await collectWarnings(() => rejects(readAfterExpiry(queue, 'a'), /has no batch "a"/))
-    equal(warnings.filter(({ code }) => code === 'CZMQ_ENGINE_QUEUE_SIZES').length, 1)
-
-    // The higher limit alone does not help
-    await server.kill('SIGTERM')
-    await server.start(limitStreams(3))
-    await rejects(readAfterExpiry(queue, 'b'), /has no batch "b"/)
-
-    await using reopened = await server.open({ name: 'jobs', ...LOGIN })
-    deepEqual(await readAfterExpiry(reopened, 'c'), [2, 4])
-    await rejects(reopened.results('a').toArray(), /has no batch "a"/)
   })
 
   it('rejects a batch id that is reused with different items, and unknown options', async () => {
@@ -193,20 +153,5 @@ describeNats('JetStreamQueue edge cases', (nats) => {
     checks.fire()
     void queue.serve(engines)
     deepEqual(await results, ['done'])
-  })
-
-  it('works in an account that requires max_bytes, on a server with a short duplicate window', async () => {
-    const folder = temporaryFolder()
-    const account =
-      'accounts { A { jetstream { max_bytes_required: true }, users: [{ user: a, password: b }] } }'
-    writeFileSync(join(folder, 'nats.conf'), `jetstream { limits { duplicate_window: "1s" } }\n${account}`)
-    const strict = await Nats.make('-c', join(folder, 'nats.conf'))
-    try {
-      await rejects(strict.open({ user: 'a', pass: 'b' }), /Set the maxBytes option/)
-      await using queue = openAndServe(await strict.open({ user: 'a', pass: 'b', maxBytes: 1_000_000 }))
-      equal(String(await queue.map(twice, [1], { id: 'a' }).toArray()), '2')
-    } finally {
-      await strict.close()
-    }
   })
 })

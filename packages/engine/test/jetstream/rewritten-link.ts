@@ -30,3 +30,8 @@ export async function openRewrittenLink(
     [Symbol.dispose]: () => forwarder.close(),
   }
 }
+
+/** Changes the version in a server's greeting. */
+export function claimVersion(lines: string, version: string): string {
+  return lines.replace(/(?<=^INFO .*"version":")[^"]+/gm, version)
+}

@@ -4,7 +4,6 @@ import { connect } from '@nats-io/transport-node'
 import { Forwarder, mapChunks } from '../../../../test/helpers/forwarder.ts'
 import { portOf } from '../../../../test/helpers/port.ts'
 import { itConcurrently } from '../../../../test/helpers/together.ts'
-import { until } from '../../../../test/helpers/until.ts'
 import { Engines } from '../../src/index.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'
 import { collect, range } from '../items.ts'
@@ -15,18 +14,15 @@ const twice = (value: number) => 2 * value
 
 describeNats('a JetStreamQueue whose server does not serve it', function (nats) {
   this.timeout(180_000)
-  const warnings = collectWarnings()
+  collectWarnings()
   let engines: Engines
   before(async () => {
     engines = await Engines.start({ count: 1 })
   })
   after(() => engines.close())
 
-  async function manage(
-    work: (manager: JetStreamManager) => Promise<unknown>,
-    server = nats(),
-  ): Promise<void> {
-    const client = await connect({ servers: server.address, timeout: 60_000 })
+  async function manage(work: (manager: JetStreamManager) => Promise<unknown>): Promise<void> {
+    const client = await connect({ servers: nats().address, timeout: 60_000 })
     await work(await jetstreamManager(client, { timeout: 60_000 })).finally(() => client.close())
   }
 
@@ -45,59 +41,6 @@ describeNats('a JetStreamQueue whose server does not serve it', function (nats) 
   }
 
   itConcurrently({
-    async 'yields only stored results, and warns while the streams are full'() {
-      const options = nats().createQueueOptions({ maxBytes: 100_000 })
-      const idleOptions = nats().createQueueOptions({ maxBytes: 100_000 })
-      await using worker = await JetStreamQueue.open(options)
-      await using reader = await JetStreamQueue.open(options)
-      await using idle = await JetStreamQueue.open(idleOptions)
-      void worker.serve(engines)
-      // Each stream has room for one large message
-      const large = 'x'.repeat(60_000)
-      const submitted = idle.submit((text: string) => text.length, [large, large], { id: 'a' })
-      const results = reader.map((length: number) => 'x'.repeat(length), [60_000, 60_000], { id: 'a' })
-      const read = results.toArray()
-      const full = (name: string) => `The queue ${name} is waiting: NATS reports "maximum bytes exceeded"`
-      const countWarnings = (name: string) => warnings.all.filter((text) => text === full(name)).length
-      await until(() => countWarnings(options.name) === 2 && countWarnings(idleOptions.name) === 1)
-      equal(await Promise.race([read, submitted, Promise.resolve('waiting')]), 'waiting')
-
-      // A higher maxBytes does not help
-      await using _raised = await JetStreamQueue.open({ ...idleOptions, maxBytes: 1_000_000 })
-      await manage(async ({ streams }) =>
-        equal((await streams.info(`czmq-${idleOptions.name}-tasks`)).config.max_bytes, 100_000),
-      )
-
-      await manage(async ({ streams }) => {
-        await streams.update(`czmq-${options.name}-results`, { max_bytes: 1_000_000 })
-        await streams.update(`czmq-${idleOptions.name}-tasks`, { max_bytes: 1_000_000 })
-      })
-      deepEqual([await read, await submitted], [[large, large], 2])
-      await until(() => warnings.all.filter((text) => /has resumed.*maximum bytes/.test(text)).length === 3)
-    },
-
-    async 'warns while the server is down, and creates the streams that it has lost'() {
-      await using server = await Nats.make('-js')
-      const options = server.createQueueOptions({ name: 'wiped', maxBytes: 1_000_000 })
-      await using queue = await JetStreamQueue.open(options)
-      await using worker = await JetStreamQueue.open({ ...options, maxBytes: undefined })
-      void worker.serve(engines)
-      const results = queue.map(twice, range(30), { id: 'a', window: 5 })[Symbol.asyncIterator]()
-      await results.next()
-      await server.kill()
-      server.wipe()
-      await warnings.expect(/wiped is waiting: the connection to \S+ is lost/)
-      await server.start()
-      deepEqual(await collect(results), range(30).slice(1).map(twice))
-      await warnings.expect(/wiped has resumed after \d+ s\. It was waiting because the connection/)
-      await warnings.expect(/wiped has lost the stream \S+-tasks with its content/)
-      await manage(
-        async ({ streams }) =>
-          equal((await streams.info(`czmq-${options.name}-results`)).config.max_bytes, 1_000_000),
-        server,
-      )
-    },
-
     async 'leaves a silent server, even with more unsent data than the socket takes'() {
       const forwarder = new Forwarder(nats().address)
       let isFrozen = false

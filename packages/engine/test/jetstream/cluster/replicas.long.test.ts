@@ -3,20 +3,20 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { jetstreamManager } from '@nats-io/jetstream'
 import { connect } from '@nats-io/transport-node'
-import { until } from '../../../../test/helpers/until.ts'
-import { Engines } from '../../src/index.ts'
-import { JetStreamQueue, type QueueOptions } from '../../src/jetstream.ts'
-import { range } from '../items.ts'
+import { until } from '../../../../../test/helpers/until.ts'
+import { Engines } from '../../../src/index.ts'
+import { JetStreamQueue, type QueueOptions } from '../../../src/jetstream.ts'
+import { range } from '../../items.ts'
+import { describeWithNewNats, type Nats } from '../nats.ts'
+import { openRewrittenLink } from '../rewritten-link.ts'
+import { collectWarnings } from '../warnings.ts'
 import { Cluster } from './cluster.ts'
-import { describeWithNats, type Nats } from './nats.ts'
-import { openRewrittenLink } from './rewritten-link.ts'
-import { collectWarnings } from './warnings.ts'
 
 const ITEMS = range(5)
 
 const twice = (value: number) => 2 * value
 
-describeWithNats('a JetStreamQueue with three replicas', function () {
+describeWithNewNats('a JetStreamQueue with three replicas', function () {
   this.timeout(180_000)
   const warnings = collectWarnings()
   let cluster: Cluster

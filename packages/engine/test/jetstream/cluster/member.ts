@@ -1,11 +1,11 @@
-// A worker or producer of the cluster test, which runs until SIGTERM: cluster-member.ts ROLE SERVERS [COUNT]
+// A worker or producer of the cluster test, which runs until SIGTERM: member.ts ROLE SERVERS [COUNT]
 //
 // The producer maps COUNT items, or an endless sequence if COUNT is omitted. The reader reads the stored
 // results. Both print a line for each item: its index, and its result as JSON or its error.
 
 import { setTimeout as delay } from 'node:timers/promises'
-import { Engines } from '../../src/index.ts'
-import { JetStreamQueue } from '../../src/jetstream.ts'
+import { Engines } from '../../../src/index.ts'
+import { JetStreamQueue } from '../../../src/jetstream.ts'
 
 const [, , role = '', servers = '', count = 'Infinity'] = process.argv
 

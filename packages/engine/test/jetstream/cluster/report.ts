@@ -1,8 +1,8 @@
 // Describes the state of the cluster test's queue, for the error of a wait that has timed out.
 
 import { jetstreamManager } from '@nats-io/jetstream'
-import { QueueNames } from '../../src/jetstream/names.ts'
-import { unpackRecord } from '../../src/jetstream/payload.ts'
+import { QueueNames } from '../../../src/jetstream/names.ts'
+import { unpackRecord } from '../../../src/jetstream/payload.ts'
 import type { Cluster, StreamDetail } from './cluster.ts'
 
 const NAMES = new QueueNames('chaos')

@@ -1,9 +1,9 @@
 import type { ClusterInfo, ConsumerInfo, StreamState } from '@nats-io/jetstream'
 import { connect, type NatsConnection } from '@nats-io/transport-node'
-import { freePort } from '../../../../test/helpers/port.ts'
-import { until } from '../../../../test/helpers/until.ts'
-import { range } from '../items.ts'
-import { Nats } from './nats.ts'
+import { freePort } from '../../../../../test/helpers/port.ts'
+import { until } from '../../../../../test/helpers/until.ts'
+import { range } from '../../items.ts'
+import { Nats } from '../nats.ts'
 
 /** A stream as one server has stored it. */
 export interface StreamDetail {
@@ -28,7 +28,7 @@ export class Cluster implements AsyncDisposable {
     const routes = (await findPorts()).map((port) => `nats://127.0.0.1:${port}`)
     const monitorPorts = await findPorts()
     const servers = routes.map((route, index) =>
-      Nats.make(
+      Nats.makeNew(
         ...['-js', '--name', `n${index}`, '-m', String(monitorPorts[index])],
         ...['--cluster_name', 'test', '--cluster', route, '--routes', routes.join()],
       ),

@@ -1,19 +1,19 @@
 // Runs a batch on a cluster of three servers, while servers, workers and the producer are restarted, killed and
 // paused. Each fault occurs once, in a random order. For a longer run, set QUEUE_FAULT_ROUNDS and SEED.
 
-import { deepEqual, equal, match, ok } from 'node:assert/strict'
+import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { jetstreamManager } from '@nats-io/jetstream'
 import { connect } from '@nats-io/transport-node'
-import { Random, SEED } from '../../../../test/helpers/random.ts'
-import { until } from '../../../../test/helpers/until.ts'
-import { JetStreamQueue } from '../../src/jetstream.ts'
-import { type Program, useMachines } from '../hosts/machines.ts'
-import { range } from '../items.ts'
+import { Random, SEED } from '../../../../../test/helpers/random.ts'
+import { until } from '../../../../../test/helpers/until.ts'
+import { JetStreamQueue } from '../../../src/jetstream.ts'
+import { type Program, useMachines } from '../../hosts/machines.ts'
+import { range } from '../../items.ts'
+import { describeWithNewNats, type Nats } from '../nats.ts'
 import { Cluster } from './cluster.ts'
-import { describeItem } from './cluster-report.ts'
-import { describeWithNats, isServerOlder, type Nats } from './nats.ts'
+import { describeItem } from './report.ts'
 
 const ROUNDS = Number(process.env.QUEUE_FAULT_ROUNDS ?? 1)
 const TARGETS = ['server', 'worker', 'producer'] as const
@@ -34,8 +34,6 @@ class Deployment {
   readonly #cluster: Cluster
   readonly #random: Random
   readonly #launch: (role: string, ...args: string[]) => Program
-  /** For each reader, the number of its warnings whose remedy has been followed. */
-  readonly #remedyCounts = new Map<Program, number>()
 
   constructor(cluster: Cluster, random: Random, launch: (role: string, ...args: string[]) => Program) {
     this.#cluster = cluster
@@ -67,29 +65,13 @@ class Deployment {
 
   /** Waits for a condition. A failure names the step, and describes the item that `reader` waits for. */
   async #until(step: string, condition: () => boolean, reader = this.#producer): Promise<void> {
-    const check = () => this.#followRemedy(reader).then(condition)
     try {
-      await until(check, { timeout: STEP_TIMEOUT_MS, interval: 50, description: step })
+      await until(condition, { timeout: STEP_TIMEOUT_MS, interval: 50, description: step })
     } catch (error) {
       const state = await describeItem(this.#cluster, readLines(reader).length)
       const warnings = [reader, ...this.#workers].map(({ err }) => err).join('')
       throw new Error(`${(error as Error).message}\n${state}\n${warnings}`)
     }
-  }
-
-  /**
-   * Deletes the task stream if the reader has warned of an undelivered task, as "Clusters" in the manual advises.
-   * Only an old server may need that. No client can keep its replicas from differing.
-   */
-  async #followRemedy(reader: Program): Promise<void> {
-    const count = reader.err.match(/is waiting: .* does not deliver it/g)?.length ?? 0
-    if (count === (this.#remedyCounts.get(reader) ?? 0)) return
-    this.#remedyCounts.set(reader, count)
-    ok(isServerOlder('2.10.27'), 'The server does not deliver a stored task')
-
-    await using nats = await this.#cluster.connect()
-    const { streams } = await jetstreamManager(nats, { timeout: 60_000 })
-    await streams.delete('czmq-chaos-tasks')
   }
 
   /** Waits for a program's exit, and checks its exit code. */
@@ -179,7 +161,7 @@ function planFaults(random: Random) {
     .sort((one, other) => one.order - other.order)
 }
 
-describeWithNats('a JetStreamQueue on a cluster', function () {
+describeWithNewNats('a JetStreamQueue on a cluster', function () {
   this.timeout(ROUNDS * 600_000)
   const { program } = useMachines()
 
@@ -189,7 +171,7 @@ describeWithNats('a JetStreamQueue on a cluster', function () {
     await cluster.whenHealthy()
     const servers = cluster.servers.map(({ address }) => address).join()
     const launch = (role: string, ...args: string[]) =>
-      program(join(import.meta.dirname, 'cluster-member.ts'), role, servers, ...args)
+      program(join(import.meta.dirname, 'member.ts'), role, servers, ...args)
     const deployment = new Deployment(cluster, random, launch)
     await deployment.progress('the start')
     for (const { target, signal } of planFaults(random)) {
@@ -218,5 +200,27 @@ describeWithNats('a JetStreamQueue on a cluster', function () {
     const { streams } = await jetstreamManager(nats)
     for (const kind of ['tasks', 'results', 'sizes'])
       equal((await streams.info(`czmq-${options.name}-${kind}`)).config.num_replicas, 3, kind)
+  })
+
+  it('refuses new batches until its streams have the requested replicas', async () => {
+    await using cluster = await Cluster.start()
+    await cluster.whenHealthy()
+    const options = (cluster.servers[0] as Nats).createQueueOptions({ name: 'jobs' })
+    const same = (value: number) => value
+    await using single = await JetStreamQueue.open(options)
+    await single.submit(same, [1], { id: 'stored' })
+
+    await using queue = await JetStreamQueue.open({ ...options, replicas: 3 })
+    await using nats = await cluster.connect()
+    const { streams } = await jetstreamManager(nats, { timeout: 60_000 })
+    equal(await queue.submit(same, [1], { id: 'stored' }), 1)
+    for (const name of ['czmq-jobs-tasks', 'czmq-jobs-results']) {
+      const advice = new RegExp(
+        `has 1 of the 3 requested replicas. Run "nats stream edit ${name} --replicas 3"`,
+      )
+      await rejects(queue.submit(same, [1], { id: 'new' }), advice)
+      await streams.update(name, { num_replicas: 3 })
+    }
+    equal(await queue.submit(same, [1], { id: 'new' }), 1)
   })
 })

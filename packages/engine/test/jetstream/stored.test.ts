@@ -7,6 +7,7 @@ import { connect, type NatsConnection } from '@nats-io/transport-node'
 import { Engines, module, Table, tuple } from '../../src/index.ts'
 import { packValue } from '../../src/jetstream/payload.ts'
 import type { JetStreamQueue } from '../../src/jetstream.ts'
+import { MASK_TYPE, setColumnType } from '../../src/message/columns.ts'
 import { KIND } from '../../src/message/message.ts'
 import { pack } from '../../src/message/writer.ts'
 import { resolveFunction } from '../../src/tasks/source.ts'
@@ -22,6 +23,21 @@ interface StoredItem {
 
 const { format } = module<{ format(item: unknown, ...rest: unknown[]): string }>('node:util')
 
+const MASK = setColumnType(new Uint8Array([0, 1]), MASK_TYPE)
+const TIMES = new Table({
+  at: setColumnType([new Date(5)], 'datetime:Asia/Tokyo'),
+  x: setColumnType(['a'], 'str'),
+})
+const TIMES_FRAMES = [new Uint8Array(new Float64Array([5]).buffer)]
+const TIMES_TAG = [
+  'table',
+  1,
+  [
+    ['at', 'date', { $: ['array', 1, 'Float64Array'] }],
+    ['x', 'values', ['a']],
+  ],
+]
+
 const ITEMS = {
   number: { item: 2, fields: { item: 2 } },
   args: { item: 2, args: [3], fields: { item: null, text: '2', args: '[3]', argFrames: 0 } },
@@ -29,6 +45,27 @@ const ITEMS = {
   table: {
     item: new Table({ x: ['a'] }),
     fields: { item: null, text: '{"$":["table",1,[["x","values",["a"]]]]}' },
+  },
+  mask: { item: MASK, fields: { item: { $: ['array', 1, 'Uint8Array'] } }, frames: [MASK] },
+  'mask in args': {
+    item: 2,
+    args: [MASK],
+    fields: { item: null, text: '2', args: '[{"$":["array",1,"Uint8Array"]}]', argFrames: 1 },
+    frames: [MASK],
+  },
+  times: {
+    item: TIMES,
+    fields: { item: null, text: JSON.stringify({ $: TIMES_TAG, types: [null, 'str'] }) },
+    frames: TIMES_FRAMES,
+  },
+  // Its worker hashes a new task as it is. The zone is not among the types, on which that worker would fail
+  'times from its worker': {
+    item: TIMES,
+    fields: {
+      item: null,
+      text: JSON.stringify({ $: TIMES_TAG, types: [null, 'str'], $zones: ['Asia/Tokyo', null] }),
+    },
+    frames: TIMES_FRAMES,
   },
 } satisfies Record<string, StoredItem>
 
@@ -52,8 +89,9 @@ describeNats('a queue that 0.3.12 has stored', (nats) => {
   const publish = (subject: string, data: Uint8Array) =>
     jetstream(client, { timeout: 60_000 }).publish(`czmq.jobs.${subject}`, data)
 
-  for (const [id, stored] of Object.entries<StoredItem>(ITEMS))
-    it(`yields the stored result of the item "${id}"`, async () => {
+  for (const [kind, stored] of Object.entries<StoredItem>(ITEMS))
+    it(`yields the stored result for ${kind}`, async () => {
+      const id = kind.replaceAll(' ', '-')
       await publish(`result.${id}.0`, packResult(stored))
       deepEqual(await queue.map(format, [stored.item], { id, args: stored.args }).toArray(), ['stored'])
     })

@@ -1,6 +1,7 @@
 import { deepEqual, rejects, throws } from 'node:assert/strict'
 import { Engines, float, kwargs, python, Table, tuple } from '../../src/index.ts'
-import { checkSameItem, computeFingerprint, packTask } from '../../src/jetstream/payload.ts'
+import { checkSameItem, computeFingerprint } from '../../src/jetstream/fingerprint.ts'
+import { packTask } from '../../src/jetstream/payload.ts'
 import type { JetStreamQueue } from '../../src/jetstream.ts'
 import { setColumnType } from '../../src/message/columns.ts'
 import { resolveFunction } from '../../src/tasks/source.ts'

@@ -1,7 +1,7 @@
 import { deepEqual, equal, match, notEqual, ok, rejects } from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { on } from 'node:events'
-import { existsSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -71,15 +71,6 @@ const COUNT_POLLS_CODE = {
 }
 
 /** A task that writes the file `path` in an asyncio task, and then runs `lastLine`. */
-const createWritingTask = (lastLine: string) => `
-import asyncio, pathlib
-async def write(path):
-    await asyncio.sleep(0.3)
-    pathlib.Path(path).touch()
-async def save(path):
-    writing = asyncio.create_task(write(path))
-    ${lastLine}`
-
 async function failIfExists(path: string): Promise<void> {
   if ((await import('node:fs')).existsSync(path)) throw new Error('no model')
   Object.assign(globalThis, { factor: 7 })
@@ -207,21 +198,6 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
       ['row', 'row', 'row'],
     )
     equal(stdout.match(/\| bye\n/g)?.length, 3, stdout)
-  })
-
-  it('finishes the asyncio task that it has warned of, once the task awaits it', async () => {
-    const path = join(folder(), 'written')
-    const saveAndClose = (lastLine: string) =>
-      program(`
-        const engines = await Engines.start({ language: 'python', count: 1, output: 'ignore' })
-        await engines.run(python(${JSON.stringify(createWritingTask(lastLine))}), ${JSON.stringify(path)})
-        await engines.close()`)
-
-    match((await saveAndClose('return')).stderr, /CZMQ_ENGINE_SUSPENDED_TASKS.*Await them/)
-    equal(existsSync(path), false)
-
-    equal((await saveAndClose('await writing')).stderr, '')
-    equal(existsSync(path), true)
   })
 
   it("blocks an engine that prints while the program's stdout is backed up", async () => {

@@ -3,7 +3,14 @@ import { once } from 'node:events'
 import { Forwarder } from '../../../../test/helpers/forwarder.ts'
 import { portOf } from '../../../../test/helpers/port.ts'
 import { until } from '../../../../test/helpers/until.ts'
-import { ConnectionLost, type ContextOptions, current, ping } from '../../src/index.ts'
+import {
+  ConnectionLost,
+  type ContextOptions,
+  current,
+  Nameserver,
+  ping,
+  SessionExpired,
+} from '../../src/index.ts'
 import { freeAddress } from '../helpers/address.ts'
 import { deferred, useFixtures } from '../helpers/fixtures.ts'
 import { TRANSPORTS } from '../helpers/transports.ts'
@@ -76,3 +83,35 @@ for (const { name: transport, options: sockets } of TRANSPORTS)
       assert.deepEqual(heard, ['order 7'])
     })
   })
+
+describe('a proxy whose session is at a crashed service', () => {
+  const { also, context, daemon: start } = useFixtures()
+
+  for (const options of [{ sessions: true }, {}])
+    it(`moves without waiting for the lease, and fails a waiting call, with ${JSON.stringify(options)}`, async () => {
+      const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
+      const begun = deferred()
+      const shop = {
+        choose: (): void => void current().session.set('currency', 'EUR'),
+        read: (): unknown => current().session.get('currency') ?? 'USD',
+        wait: (): Promise<void> => new Promise(() => begun.resolve()),
+      }
+      const provide = { ...options, methods: { wait: { idempotent: true } } }
+      const line = also(new Forwarder())
+      const advertise = await line.start(portOf(await freeAddress()))
+      const first = await start({ nameserver, advertise, lease: 600_000, grace: 0 })
+      line.backends = [first.address]
+      first.provide('com.foo.shop', shop, provide)
+      await first.registered
+
+      const proxy = await context({ nameserver, linger: 600_000 }).locate<typeof shop>('com.foo.shop')
+      await proxy.choose()
+      const second = await start({ nameserver })
+      second.provide('com.foo.shop', shop, provide)
+      const failure = assert.rejects(proxy.wait(), SessionExpired)
+      await Promise.all([second.registered, begun.promise])
+      line.close()
+      await failure
+      assert.equal(await proxy.read(), 'USD')
+    })
+})

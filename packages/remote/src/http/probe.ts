@@ -5,7 +5,7 @@ import { performance } from 'node:perf_hooks'
 import type { Context } from '../client/context.ts'
 import { call, ping } from '../client/proxy.ts'
 import type { Remote } from '../client/remote-types.ts'
-import { BadRequest, ConnectionLost, RemoteError, ServiceNotAvailable, Timeout } from '../common/errors.ts'
+import { ConnectionLost, RemoteError, ServiceNotAvailable, Timeout } from '../common/errors.ts'
 import { type ErrorClassCount, MAX_ERROR_CLASSES } from '../services/error-classes.ts'
 import { LATENCY_BUCKETS, METRICS, type MethodMetrics } from '../services/metrics.ts'
 import type { NameRecord } from '../services/nameserver-api.ts'
@@ -24,8 +24,6 @@ export interface ProbeResult {
 /** An instance that does not reply within this time is considered down. */
 export const PROBE_TIMEOUT_MS = 2000
 const MAX_METHODS = 10_000
-/** The message with which daemons of early 0.1.0 builds reject the `onFailures` argument of `read`. */
-const LISTENER_REJECTED_MESSAGE = `Method 'read' takes at most 0 arguments, got 1`
 
 /**
  * Returns a proxy for the interface `name` of the instance that `record` describes. Calls through the proxy
@@ -53,7 +51,7 @@ interface MetricsApi {
 export class Prober {
   readonly #context: Context
   readonly #record: NameRecord
-  #onFailures: (() => void) | undefined
+  readonly #onFailures: (() => void) | undefined
   #proxy: Remote<MetricsApi> | null = null
 
   /**
@@ -90,23 +88,12 @@ export class Prober {
 
     try {
       this.#proxy ??= await connectToInstance<MetricsApi>(this.#context, this.#record, METRICS)
-      if (hasMetrics) return validateMetrics(await this.#read(this.#proxy))
+      if (hasMetrics) return validateMetrics(await this.#proxy.read(this.#onFailures))
       await ping(this.#proxy)
       return { up: true, methods: null }
     } catch (error) {
       this.#proxy = null
       return classifyFailure(error, hasMetrics)
-    }
-  }
-
-  async #read(proxy: Remote<MetricsApi>): Promise<unknown> {
-    if (!this.#onFailures) return proxy.read()
-    try {
-      return await proxy.read(this.#onFailures)
-    } catch (error) {
-      if (!(error instanceof BadRequest) || error.message !== LISTENER_REJECTED_MESSAGE) throw error
-      this.#onFailures = undefined
-      return proxy.read()
     }
   }
 }

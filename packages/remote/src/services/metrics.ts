@@ -27,7 +27,7 @@ export interface MethodMetrics {
   errors: Record<number, number>
   /**
    * The failures by class and code: at most 20 entries, plus one for all others. It is absent until a call
-   * fails. Daemons of 0.1.0 never report it.
+   * fails.
    */
   errorClasses?: ErrorClassCount[]
   /** True if this entry counts work from {@link Daemon.workMetrics} instead of calls to a method. */

@@ -125,7 +125,7 @@ export interface MethodRow {
   history: Point[]
   /** Calls since the instance started. */
   total: number
-  /** Failed calls since the instance started, by class and code. Daemons of 0.1.0 report no class. */
+  /** Failed calls since the instance started, by class and code. */
   errors: { name: string; code: string; count: number }[]
 }
 

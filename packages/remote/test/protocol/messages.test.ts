@@ -11,6 +11,11 @@ describe('message framing', () => {
     assert.throws(() => unpack([Buffer.from('\0CALL'), Buffer.from('{}')]), BadRequest)
   })
 
+  it('unpack() refuses a header that is not a JSON object in UTF-8', () => {
+    for (const each of ['', '{', '{"id":01}', '{"id":1,}', '{"a":"\xff"}', '[]', 'null'])
+      assert.throws(() => unpack([Buffer.from('CALL'), Buffer.from(each, 'latin1')]), BadRequest, each)
+  })
+
   it('quoteName() matches JSON.stringify(), even after thousands of different names', () => {
     const names = [
       'add',

@@ -120,7 +120,7 @@ export class Locator {
   async #createNotFoundError(name: string, isProvidedByOthers: boolean): Promise<ServiceNotFound> {
     if (isProvidedByOthers)
       return new ServiceNotFound(`${name} is provided, but not by a service that matches the options`)
-    // Ignore errors, because PyCOM's nameserver and some earlier versions of this package have no `nearest`
+    // Ignore errors, because PyCOM's nameserver has no `nearest`
     const nearestName = await this.nameservers.ask((nameserver) => nameserver.nearest(name)).catch(() => null)
     const hint = nearestName === null || nearestName === name ? '' : `; did you mean ${nearestName}?`
     return new ServiceNotFound(`No service provides ${name}${hint}`)

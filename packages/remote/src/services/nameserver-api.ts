@@ -38,8 +38,7 @@ export interface NameRecord {
    */
   tagged?: boolean
   /**
-   * When `set_metadata` was last called, on the scale of `Date.now()`. Nameservers of earlier releases do not
-   * set this field.
+   * When `set_metadata` was last called, on the scale of `Date.now()`. A stored record may lack it.
    */
   taggedAt?: number
   /** Orders the versions of this record across nameservers. */

@@ -202,6 +202,7 @@ describe('an address', () => {
     const wrong: [string, RegExp][] = [
       ['127.0.0.1:2013', /write tcp:\/\/127\.0\.0\.1:2013$/],
       ['localhost:*', /write tcp:\/\/localhost:\*$/],
+      ['', /write tcp:\/\/HOST:PORT/],
       ['localhost', /write tcp:\/\/HOST:PORT/],
       ['tcp://127.0.0.1', /has no port/],
       ['tcp://[::1]', /has no port/],

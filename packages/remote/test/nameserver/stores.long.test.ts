@@ -254,7 +254,7 @@ describe('JournalStore', function () {
     await assert.rejects(JournalStore.open(path()), { reason: 'ELOCKED' })
     writeFileSync(`${path()}.lock`, lock.replace(/[^ ]+$/, '6a3a4b8e-0000-4000-8000-000000000000'))
     await (await JournalStore.open(path())).close()
-    // Earlier builds write no boot id
+    // A lock file may lack the boot id
     writeFileSync(`${path()}.lock`, lock.replace(/ [^ ]+$/, ''))
     await assert.rejects(JournalStore.open(path()), { reason: 'ELOCKED' })
   })

@@ -1,4 +1,4 @@
-import { MAX_LEASE_MS, type NameRecord } from '../../services/nameserver-api.ts'
+import type { NameRecord } from '../../services/nameserver-api.ts'
 import { type EtcdPair, fromBase64 } from './etcd-client.ts'
 import { Records } from './records.ts'
 
@@ -8,17 +8,11 @@ interface KeyState {
   readonly revision: number
   /** The id of the key's lease. */
   readonly lease: string | undefined
-  /** The `Date.now()` at which this revision was first seen. */
-  readonly since: number
   /** Whether the value is a record. Other programs may also write keys under the prefix. */
   readonly isRecord: boolean
 }
 
-/**
- * A record as it is stored in etcd. `ttl` holds the record's real lease, and `lease` is set to the maximum.
- * This is for nameservers from early builds of 0.1.0, which drop a record unless it is rewritten within its
- * `lease`. Later builds renew a record without rewriting it.
- */
+/** A record as it is stored in etcd. If it has a `ttl`, that is its real lease. */
 type StoredRecord = NameRecord & { ttl?: number }
 
 /**
@@ -26,11 +20,6 @@ type StoredRecord = NameRecord & { ttl?: number }
  * cluster takes less time, so records do not expire meanwhile.
  */
 const MIN_LIFETIME_MS = 15_000
-
-/** Converts a record to the form that is stored in etcd. */
-export function toStoredRecord(record: NameRecord): StoredRecord {
-  return { ...record, lease: Math.max(record.lease, MAX_LEASE_MS), ttl: record.lease }
-}
 
 /**
  * The local copy of the records in etcd. Normally a record is removed when etcd reports its deletion. If etcd
@@ -77,7 +66,7 @@ export class EtcdCopy {
     if (state?.revision === modRevision && this.records.get(service)) return
     const record = parseRecord(pair.value)
     const isRecord = record?.service === service
-    this.#keys.set(service, { revision: modRevision, lease: pair.lease, since: Date.now(), isRecord })
+    this.#keys.set(service, { revision: modRevision, lease: pair.lease, isRecord })
     if (isRecord) this.records.put(withLocalExpiry(record))
     else this.records.delete(service)
   }
@@ -86,7 +75,7 @@ export class EtcdCopy {
   applyWrite(record: NameRecord, revision: number, lease: string): void {
     const { service } = record
     if (revision <= Math.max(this.revision, this.#keys.get(service)?.revision ?? 0)) return
-    this.#keys.set(service, { revision, lease, since: Date.now(), isRecord: true })
+    this.#keys.set(service, { revision, lease, isRecord: true })
     this.records.put(withLocalExpiry(record))
   }
 

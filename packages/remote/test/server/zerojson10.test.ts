@@ -286,18 +286,18 @@ describe('calls to a ZeroJSON 1.0 service', () => {
   it('a ZeroJSON 1.0 call has delivered: false if only the request for its argument names may have run', async () => {
     using router = new Router({ linger: 0 })
     const legacy = context().connect(await router.bind('tcp://127.0.0.1:*'), 'com.foo.it', { version: '1.0' })
-    for (const [args, delivered] of [
-      [[1], false],
-      [{ a: 1 }, 'unknown'],
+    for (const [args, name, delivered] of [
+      [[1], 'ServiceNotAvailable', false],
+      [{ a: 1 }, 'ConnectionLost', 'unknown'],
     ] as const) {
-      const failure = assert.rejects(invoke(legacy, 'work', args), { name: 'ServiceNotAvailable', delivered })
+      const failure = assert.rejects(invoke(legacy, 'work', args), { name, delivered })
       const [id = ''] = await router.receive()
       await router.send([id, '', 'FAIL'])
       await failure
     }
   })
 
-  it("a ZeroJSON 1.0 call that times out has delivered: 'unknown'", async () => {
+  it('a ZeroJSON 1.0 call that was sent fails with Timeout, which invites no retry', async () => {
     const [started, gate] = [deferred(), deferred()]
     const { com, daemon } = await serve({
       ping: () => true,
@@ -308,10 +308,30 @@ describe('calls to a ZeroJSON 1.0 service', () => {
     })
     const legacy = com.connect(daemon.address, 'com.foo.it', { version: '1.0' })
     await invoke(legacy, 'ping', {})
-    const expected = { name: 'ServiceNotAvailable', delivered: 'unknown', message: /may have run the call$/ }
+    const expected = { name: 'Timeout', message: /may have run the call$/ }
     await assert.rejects(invoke(legacy, 'work', {}, { timeout: 1000 }), expected)
     await started.promise
     gate.resolve()
+  })
+
+  it('an attachment is refused until its method declares it', async () => {
+    const daemon = await start()
+    const create = () => ({ store: (data?: Buffer) => data?.length })
+    daemon.provide('com.foo.plain', create())
+    daemon.provide('com.foo.raw', create(), { methods: { store: { raw: true } } })
+    daemon.provide('com.foo.declared', create(), { methods: { store: { attachments: ['data', null] } } })
+    daemon.provide('com.foo.forwarded', context().connect(daemon.address, 'com.foo.declared'))
+    const store = (name: string, version: '1.0' | '2.0' = '1.0') =>
+      invoke(context().connect(daemon.address, `com.foo.${name}`, { version }), 'store', [Buffer.from('abc')])
+
+    await assert.rejects(store('plain'), {
+      name: 'BadRequest',
+      message: /no attachment.*option attachments$/,
+    })
+    assert.equal(await store('declared'), 3)
+    for (const name of ['raw', 'forwarded'])
+      await assert.rejects(store(name), { name: 'BadRequest', message: /Call it with ZeroJSON 2\.0$/ })
+    assert.equal(await store('forwarded', '2.0'), 3)
   })
 
   it('a daemon with a certificate needs CURVE from ZeroJSON 1.0 clients, too', async () => {
@@ -321,7 +341,7 @@ describe('calls to a ZeroJSON 1.0 service', () => {
     const work = (address: string, timeout: number) =>
       invoke(context({ timeout }).connect(address, 'com.foo.it', { version: '1.0' }), 'work')
     assert.equal(await work(`${daemon.address}#${certificate.publicKey}`, 30_000), 1)
-    await assert.rejects(work(daemon.address, 100), { name: 'ServiceNotAvailable' })
+    await assert.rejects(work(daemon.address, 100), { name: 'Timeout' })
   })
 })
 

@@ -67,7 +67,9 @@ function callAll(): void {
 context.maxSockets = 10_000
 if (role === 'services') console.log(nameserver)
 else if (role === 'gateway')
-  console.log((await HttpGateway.start({ context: new Context({ nameserver, ...curve }) })).url)
+  console.log(
+    (await HttpGateway.start({ context: new Context({ nameserver, ...curve }), insecure: true })).url,
+  )
 else console.log(withKey((await Nameserver.start({ address: ADDRESS, ...curve })).address))
 for await (const command of createInterface({ input: process.stdin })) {
   if (command === 'start') void startDaemons()

@@ -6,6 +6,8 @@ import { isError } from '../common/realms.ts'
  * that set those options. The first match applies.
  */
 const FLAGS_BY_MESSAGE: readonly (readonly [RegExp, string])[] = [
+  [/gateway a key, or tls.*insecure/, '--pyro-key or --insecure'],
+  [/gateway a key.*insecure/, '--http-key or --insecure'],
   [/insecure: true/, '--certificate or --insecure'],
   [/Set clients to/, '--clients or --rules'],
   [/Set advertise/, '--advertise'],

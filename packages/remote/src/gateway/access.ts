@@ -1,4 +1,5 @@
 import { createHash, timingSafeEqual } from 'node:crypto'
+import type { Context } from '../client/context.ts'
 import { ConfigurationError } from '../common/errors.ts'
 
 const MIN_KEY_LENGTH = 16
@@ -53,5 +54,17 @@ export function checkHasNameserver({ nameservers }: { nameservers: readonly stri
   if (nameservers.length === 0)
     throw new ConfigurationError(
       'A gateway needs a nameserver to find services. Set the option nameserver of its context',
+    )
+}
+
+/**
+ * Throws a {@link ConfigurationError} if a gateway that checks no caller would lend its context's identity.
+ *
+ * @param remedy - How to make the gateway check its callers.
+ */
+export function checkLendsNoIdentity(context: Context, insecure: boolean | undefined, remedy: string): void {
+  if (context.hasCredentials && insecure !== true)
+    throw new ConfigurationError(
+      `Every program on this machine could call services with the gateway's certificate, token or handshake data: ${remedy}, or set insecure: true`,
     )
 }

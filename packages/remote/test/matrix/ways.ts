@@ -58,7 +58,7 @@ export const WAYS: Readonly<Record<string, Way>> = {
   'through the HTTP gateway': {
     gateway: 'HTTP',
     async connect(context, { timeout }) {
-      const gateway = await HttpGateway.start({ context, timeout, grace: 1 })
+      const gateway = await HttpGateway.start({ context, timeout, grace: 1, insecure: true })
       const bind: Client['bind'] = (options, mode) =>
         createHttpProxy(gateway.url, options, mode === 'one-way' ? { 'x-czmq-options': 'oneway' } : {})
       return { gateway, bind, close: () => undefined }
@@ -67,7 +67,7 @@ export const WAYS: Readonly<Record<string, Way>> = {
   'through the Pyro gateway': {
     gateway: 'Pyro',
     async connect(context) {
-      const gateway = await PyroGateway.start({ context, host: '127.0.0.1', grace: 1 })
+      const gateway = await PyroGateway.start({ context, host: '127.0.0.1', grace: 1, insecure: true })
       const pyro = new PyroClient({ timeout: 90_000, connectTimeout: 60_000 })
       return { gateway, bind: bindTo(pyro.proxy(gateway.uri(INTERFACE))), close: () => pyro.close() }
     },

@@ -38,7 +38,6 @@ const daemon = await Daemon.start({
   certificate,
 })
 daemon.provide('com.foo.stock', Stock, {
-  instance: 'session',
   // Clients can use only the members that are named here
   methods: {
     price: { idempotent: true },

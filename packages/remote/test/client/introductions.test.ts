@@ -246,8 +246,9 @@ describe('a proxy that is passed to another peer', () => {
     const [one, front] = [await stock(), await start()]
     const inside = context()
     const behind = inside.connect<Stock>(one.address, 'com.foo.stock')
-    front.provide('com.foo.front', behind)
-    front.provide('com.foo.old', inside.connect(one.address, 'com.foo.stock', { version: '1.0' }))
+    front.provide('com.foo.front', behind, { sharedSessions: true })
+    const legacy = inside.connect(one.address, 'com.foo.stock', { version: '1.0' })
+    front.provide('com.foo.old', legacy, { sharedSessions: true })
     const outside = context()
     const proxy = outside.connect<Stock>(front.address, 'com.foo.front')
     assert.equal(await proxy.price('ZMQ'), 'ZMQ in EUR')

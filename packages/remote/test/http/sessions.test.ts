@@ -12,7 +12,7 @@ class Basket {
   }
 }
 
-describe('a session of the HTTP gateway', () => {
+describe('a shared session of the HTTP gateway', () => {
   const { daemon: start, context, also } = useFixtures()
 
   it('outlasts the cached description, and moves only when its service has ended or withdraws the interface', async () => {
@@ -25,7 +25,7 @@ describe('a session of the HTTP gateway', () => {
       return daemon
     }
     const first = await startService()
-    const { url } = also(await HttpGateway.start({ context: context({ nameserver }) }))
+    const { url } = also(await HttpGateway.start({ context: context({ nameserver }), sharedSessions: true }))
     const add = async (name: string): Promise<unknown> =>
       (await fetch(`${url}call/${name}/add`, { method: 'POST' })).json()
     const addToAll = async (): Promise<unknown[]> => [...new Set(await Promise.all(names.map(add)))]

@@ -13,12 +13,7 @@ import type { SentTransfer } from './transfers.ts'
 /** The interface that agents provide. */
 export const DEVICE_INTERFACE = 'org.czmq.device'
 
-/**
- * The version of {@link AgentApi}. Agents of version 1 have neither `version` nor `confirm`, and ignore
- * `onUnclear`. Agents up to version 2 ignore `caller`. Agents up to version 3 have neither `exec` nor folder
- * transfers. Agents up to version 4 refuse an infinite `timeout`, and ignore a transfer's `onError` and
- * `cancelled`. Agents up to version 5 refuse a transfer's `inPlaceSource`.
- */
+/** The version of {@link AgentApi}. A client refuses an agent with a lower one. */
 export const API_VERSION = 6
 
 /** The result of a call to an agent, with the device's current state. */
@@ -26,12 +21,8 @@ export interface AgentResult<T> {
   readonly value: T
   readonly mode: string | null
   readonly reached: string | null
-  /** Warnings for the client to emit. Older agents send none. */
-  readonly warnings?: readonly Warning[]
-  /** Warnings that the client emits only if it has not yet emitted their code for this device, since 0.3.1. */
-  readonly repeatedWarnings?: readonly Warning[]
-  /** Messages about unchecked host keys, since 0.3.0. Each result repeats them, and a client emits them once. */
-  readonly hostKeyWarnings?: readonly string[]
+  /** Warnings for the client to emit. */
+  readonly warnings: readonly Warning[]
   /** The value that the client sends as `caller` with its next call. Errors also carry this value. */
   readonly caller?: Caller
 }
@@ -39,7 +30,8 @@ export interface AgentResult<T> {
 /**
  * The remote methods of an agent. `device` is the device's name, and `caller` holds the session state that
  * the client relies on. The client stores this state, so that another agent can restore it or report its
- * loss. All clients that omit `caller` are treated as a single caller.
+ * loss. All clients that omit `caller` are treated as a single caller. Clients set `readsWarnings`, because an
+ * agent of 0.3.12 would otherwise throw a warning as an error.
  */
 export interface AgentApi {
   version(): number

@@ -18,11 +18,8 @@ interface PathCopy {
   readonly copy: (end: LocalEnd | FolderEnd, remote: string) => Promise<CopyOutcome>
 }
 
-/**
- * Matches the two errors for an unsupported folder transfer: the device lacks SFTP, or the agent is too
- * old. The message is matched because nothing else identifies these errors if they come from an agent.
- */
-const FILES_ONLY = /does not start SFTP, which a folder needs|is too old for the option recursive/
+/** Matches the error of a device without SFTP. Nothing but its message identifies it if it comes from an agent. */
+const FILES_ONLY = /does not start SFTP, which a folder needs/
 /** Matches the errors that SFTP and SCP report if a path is a folder instead of a file. */
 const NOT_A_FILE = /is a (?:folder|directory)|not a regular file/i
 

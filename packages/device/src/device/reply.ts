@@ -7,8 +7,8 @@ export interface Platform {
   readonly hostname: string
 }
 
-/** The data fields of a reply. `unclear` is optional, because older agents do not send it. */
-type Fields = Omit<Reply, 'toString' | 'rows' | 'unclear'> & { readonly unclear?: boolean }
+/** The data fields of a reply. */
+type Fields = Omit<Reply, 'toString' | 'rows'>
 
 /** The serialisable fields of a {@link Reply}. */
 export interface ReplyParts extends Fields {
@@ -42,7 +42,7 @@ export class Reply {
 
   /** Creates a reply from its fields. `hide` masks the device's secrets in a text. */
   constructor(
-    { command, text, ok, unclear = false, status, duration }: Fields,
+    { command, text, ok, unclear, status, duration }: Fields,
     device: Platform,
     hide: (text: string) => string = (shown) => shown,
   ) {

@@ -21,7 +21,7 @@ export async function sftpUpload(
   if (!(await mayBeSource(client, upload, old))) {
     const held = await readAhead(source)
     // A destination that is not older may be the source itself, changed since it was opened
-    if ((old?.modified ?? -1) >= (source.modified ?? 0)) await source.checkUnchanged?.()
+    if ((old?.modified ?? -1) >= source.modified) await source.checkUnchanged?.()
     onOpen?.()
     await writeRemoteFile(client, { ...upload, source: held })
   }
@@ -38,7 +38,7 @@ export async function mayBeSource(
   old: Status | null,
 ): Promise<boolean> {
   const { size, modified } = source
-  if (!size || modified === undefined || old?.kind !== 'file') return false
+  if (!size || old?.kind !== 'file') return false
   // SFTP has 32 bits for a time
   if (old.size !== size || old.modified !== modified >>> 0) return false
 

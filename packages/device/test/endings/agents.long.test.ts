@@ -6,22 +6,7 @@ import { withDaemonHook } from '../bed/daemon-hook.ts'
 import { failureOf } from './cell.ts'
 import { describeMatrix, untilExists } from './matrix.ts'
 
-/** Makes an agent reply as in API version 2, in which agents do not track their callers' session state. */
-const hideCallers: Hook = async ({ method }, next) => {
-  if (method === 'version') return 2
-  const result = await next()
-  return Object.hasOwn(Object(result), 'caller') ? { ...Object(result), caller: undefined } : result
-}
-
 describeMatrix('a client of agents', (scenario) => {
-  scenario('learns of the loss of its directory if an older agent takes over', ['agent'], async (cell) => {
-    const host = await cell.createDevice()
-    await host(`cd ${cell.far}`)
-    await withDaemonHook(hideCallers, () => cell.replaceAgent())
-    equal((await failureOf(host('pwd'), 'ConnectionLost')).delivered, false)
-    deepEqual(await Promise.all([host(`cd ${cell.near}`), host('pwd')]), ['', cell.near])
-  })
-
   scenario('that sends no state keeps its directory after a cut', ['agent'], async (cell) => {
     await cell.createDevice()
     const service = `/device/${cell.name}`

@@ -91,19 +91,6 @@ describeMatrix('exec()', (scenario) => {
       },
     )
 
-  scenario('refuses options that its agent is too old for', ['agent'], async (cell) => {
-    await cell.createDevice()
-    const context = cell.createContext()
-    context.use(async (call, next) => (call.method === 'version' ? 4 : next()))
-    const host = devices(context).get(cell.name)
-    await rejects(host.exec('true', { timeout: Number.POSITIVE_INFINITY }), /too old for timeout: Infinity/)
-    for (const method of ['upload', 'download'] as const)
-      await rejects(
-        host[method](cell.near, cell.far, { recursive: true, onError: 'continue' }),
-        /too old.*onError/,
-      )
-  })
-
   scenario('runs on an inventory', ['jump'], async (cell) => {
     const texts = []
     for await (const { value } of (await cell.createInventory(2)).run((host, { name }, signal) =>

@@ -53,28 +53,6 @@ describeWith('sshd', HAS_FILE_SERVER, 'files', () => {
     ok(readFileSync(copy).equals(content))
   })
 
-  it('are downloaded with the option recursive through an agent that copies no folders', async () => {
-    const nameserver = `ipc://${path}/old-names`
-    await using _names = await Nameserver.start({ address: nameserver, grace: 10 })
-    const inventory = Inventory.of([{ ...server.place, name: 'web1' }])
-    await using _agent = await Agent.start({ nameserver, address: `ipc://${path}/old`, devices: inventory })
-    await using context = new Context({ nameserver })
-    // Imitate an old agent, which ignores the fields for folders, by removing them from each request
-    context.use((call, next) => {
-      if (call.method === 'transfer')
-        for (const field of ['folderSink', 'folderSource'])
-          Reflect.deleteProperty(Object(Object.values(call.args)[1]), field)
-      return next()
-    })
-    const [host, recursive] = [devices(context).get('web1'), true]
-    writeFileSync(join(server.home, 'single'), 'new')
-    await host.download('single', copy, { recursive })
-    equal(readFileSync(copy, 'utf8'), 'new')
-    const tooOld = { name: 'TypeError', message: /too old for the option recursive/ }
-    await rejects(host.download(server.home, join(path, 'folder'), { recursive }), tooOld)
-    await rejects(host.upload(server.home, 'folder', { recursive }), tooOld)
-  })
-
   it('are uploaded by czmq-device, with a progress bar on a terminal', async () => {
     const args = ['upload', image, 'one', '--host', `${server.place.url}/linux`, ...flags]
     const { code, out } = await czmqDevice(args, { terminal: true })

@@ -1,7 +1,7 @@
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { execFile, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, lstatSync, readdirSync, readFileSync, rmSync, watch, writeFileSync } from 'node:fs'
+import { lstatSync, readdirSync, readFileSync, rmSync, watch, writeFileSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { until } from '../../../../test/helpers/until.ts'
 import { collectWarnings } from '../../../../test/helpers/warnings.ts'
@@ -192,39 +192,6 @@ describeWithHost('the option inPlace', (server) => {
       open('ssh2').upload(near, '/run/small', IN_PLACE),
       /may be full.*partial: "\/run\/small\/[ab]"/,
     )
-  })
-
-  it('is refused by an agent that would ignore it, before anything is written', async () => {
-    prepare('echo new >a', ':')
-    // Imitate an old agent by removing the fields that it does not read
-    const host = open('agent', (context) =>
-      context.use((call, next) => {
-        if (call.method === 'transfer')
-          for (const field of ['inPlace', 'inPlaceSource'])
-            Reflect.deleteProperty(Object(Object.values(call.args)[1]), field)
-        return next()
-      }),
-    )
-    await rejects(host.upload(near, `${far}/copy`, IN_PLACE), {
-      name: 'TypeError',
-      message: /too old for the option inPlace/,
-    })
-    equal(existsSync(`${far}/copy`), false)
-    await host.upload(near, `${far}/copy`, { recursive: true, inPlace: false })
-    await host.upload(`${near}/a`, far, { ...UNCHECKED, inPlace: true })
-    equal(sh(far, 'cat a copy/a'), 'new\nnew\n')
-  })
-
-  it('is ignored by an agent if an old client sends it', async () => {
-    prepare('echo new >a', 'echo old >a; ln a hard')
-    const host = open('agent', (context) =>
-      context.use((call, next) => {
-        if (call.method === 'transfer') Object.assign(Object(Object.values(call.args)[1]), { inPlace: true })
-        return next()
-      }),
-    )
-    await host.upload(near, far, UNCHECKED)
-    equal(sh(far, 'cat a hard'), 'new\nold\n')
   })
 
   it('is accepted for a single file by SCP, and causes a warning for a download', async () => {

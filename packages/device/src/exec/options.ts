@@ -1,5 +1,5 @@
 import { Cancelled } from '../target/errors.ts'
-import { warnIfPromise } from '../target/names.ts'
+import { refusePromise } from '../target/names.ts'
 import { originOf, type Secret } from '../target/secret.ts'
 
 /** The options of `exec()`. */
@@ -95,7 +95,7 @@ export function isData(value: unknown): value is string | Uint8Array {
 export function checkExec(command: unknown, options: ExecOptions): void {
   if (typeof command !== 'string') throw new TypeError(`The command is ${typeof command}, not a string`)
   checkTypes(options)
-  warnIfPromise('option of exec()', options)
+  refusePromise('option of exec()', options)
   const { cwd, env = {}, sudo, shell, timeout = 1, maxOutput = 1, signal } = options
   for (const [name, value] of Object.entries({ 'The command': command, cwd, sudo, shell }))
     if (typeof value === 'string') checkArgument(name, value)

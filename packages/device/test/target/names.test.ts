@@ -1,8 +1,6 @@
-import { deepEqual, equal, match, rejects, throws } from 'node:assert/strict'
+import { equal, rejects, throws } from 'node:assert/strict'
 import { device, Inventory } from '../../src/index.ts'
-import { parseDestination } from '../../src/target/place.ts'
 import { fixedScript, withScript } from '../bed/scripted.ts'
-import { captureWarnings } from '../bed/warnings.ts'
 
 describe('option validation', () => {
   const url = 'replay:///nonexistent'
@@ -10,6 +8,7 @@ describe('option validation', () => {
   const inventory = Inventory.of([url])
   const calls: Record<string, [call: (given: never) => unknown, written: string, meant: string]> = {
     'a target': [(given) => device({ url, ...(given as object) }), 'Platform', 'platform'],
+    'a host key': [(given) => device({ url, ...(given as object) }), 'host_key', 'hostKey'],
     'a jump host': [(given) => device({ url, jump: { url: 'r1', ...(given as object) } }), 'Name', 'name'],
     'a target of an inventory': [
       (given) => Inventory.of([{ url, ...(given as object) }]),
@@ -29,76 +28,38 @@ describe('option validation', () => {
     poll: [(given) => inventory.poll('a', given), 'Every', 'every'],
   }
   for (const [title, [call, written, meant]] of Object.entries(calls))
-    it(`warns about a misspelt option name, and ignores the option: ${title}`, async () => {
-      const outcomeWith = async (given: object): Promise<unknown> => {
-        try {
-          await call(given as never)
-          return null
-        } catch (error) {
-          return String(error)
-        }
-      }
-      const expected = await outcomeWith({})
-      const warnings = await captureWarnings(async () => equal(await outcomeWith({ [written]: 1 }), expected))
-      equal(warnings.length, 1)
-      match(warnings.join(), new RegExp(`^"${written}" .* is ignored. Write ${meant}$`))
-    })
+    it(`refuses a misspelt name: ${title}`, () =>
+      rejects(async () => call({ [written]: 1 } as never), {
+        name: 'TypeError',
+        message: new RegExp(`^"${written}" is not a known .*\\. Write ${meant}$`),
+      }))
 
-  for (const [title, [call]] of Object.entries(calls).filter(([title]) => !/target|jump/.test(title)))
-    it(`warns about a promise in the place of the options: ${title}`, async () => {
-      const callWithPromise = async () => call(Promise.resolve({}) as never)
-      const warnings = await captureWarnings(() => callWithPromise().catch(() => {}))
-      match(warnings.join('\n'), /^A promise .* Add await$/)
-    })
+  const PROMISE_ERROR = { name: 'TypeError', message: /^A promise .* Add await$/ }
+  for (const [title, [call]] of Object.entries(calls).filter(([title]) => !/target|host/.test(title)))
+    it(`refuses a promise in the place of the options: ${title}`, () =>
+      rejects(async () => call(Promise.resolve({}) as never), PROMISE_ERROR))
 
-  it('warns about a promise in the place of the options: exec', async () => {
-    const warnings = await captureWarnings(() => rejects(host.exec('a', Promise.resolve({}) as never)))
-    match(warnings.join('\n'), /^A promise .* Add await$/)
-  })
+  it('refuses a promise in the place of the options: exec', () =>
+    rejects(host.exec('a', Promise.resolve({}) as never), PROMISE_ERROR))
+
+  it('refuses inPlace for a download', () =>
+    rejects(host.download('a', 'b', { inPlace: true }), { name: 'TypeError', message: /Remove the option/ }))
 
   it('throws a TypeError for a misspelt url', () =>
     throws(() => device({ URL: url } as never), { name: 'TypeError', message: /^"URL" .* Write url$/ }))
 
-  it('uses a misspelt hostKey or knownHosts, unless that would weaken the check', async () => {
-    const fingerprint = `SHA256:${'a'.repeat(43)}`
-    const cases: [given: object, hostKey: string | undefined, knownHosts?: string][] = [
-      [{ hostkey: fingerprint }, fingerprint],
-      [{ 'host-key': 'known', hostKey: 'new' }, 'known'],
-      [{ host_key: 'known', hostKey: fingerprint }, fingerprint],
-      [{ HostKey: 'new' }, undefined],
-      [{ HOSTKEY: '' }, undefined],
-      [{ known_hosts: 'pinned' }, undefined, 'pinned'],
-      [{ KnownHosts: 'other', knownHosts: 'pinned' }, undefined, 'pinned'],
-    ]
-    for (const [given, hostKey, knownHosts] of cases) {
-      const warnings = await captureWarnings(async () => {
-        const destination = parseDestination({ url: 'r1', ...given })
-        deepEqual([destination.hostKey, destination.knownHosts], [hostKey, knownHosts])
-      })
-      equal(warnings.length, 1)
-    }
-    await captureWarnings(async () =>
-      throws(() => device({ url, hostKEY: 'md5:1' } as never), { name: 'InvalidUrl' }),
-    )
-  })
-
   it('rejects a string in place of the options object', () =>
     rejects(host.backup('hide' as never), /Pass an object/))
 
-  it('warns once about each unknown option, and ignores it', async () => {
-    const place = { rack: 'tulip', options: { colour: 'red' } } as never
-    const warnings = await captureWarnings(async () => {
-      for (const _ of [1, 2])
-        await withScript(fixedScript('r1#', { a: 'b' }), place, async ({ host }) =>
-          equal(await host('a', { retries: 2 } as never), 'b'),
-        )
-    })
-    deepEqual(
-      warnings.map((each) => each.split(' ')[0]),
-      ['"rack"', '"colour"', '"retries"'],
-    )
-    match(warnings.join(), /^(?!.*tulip).*is ignored/)
-  })
+  it('names an unknown field without its value', () =>
+    throws(() => device({ url, rack: 'tulip' } as never), /^TypeError: "rack" (?!.*tulip).*Valid names: url/))
+
+  it('runs a command once its unknown option is removed, and as the callback of map', () =>
+    withScript(fixedScript('r1#', { a: 'b' }), {}, async ({ host }) => {
+      await rejects(host('a', { dryRun: true } as never), /"dryRun" .* Remove it/)
+      equal(await host('a', {}), 'b')
+      equal((await Promise.all(['a', 'a'].map(host as never))).join(), 'b,b')
+    }))
 })
 
 describe("a target in netmiko's format", () => {

@@ -194,15 +194,11 @@ describeWithHost('the option inPlace', (server) => {
     )
   })
 
-  it('is accepted for a single file by SCP, and causes a warning for a download', async () => {
+  it('is accepted for a single file by SCP', async () => {
     prepare('echo new >a', 'echo old >a; ln a hard')
     const [host, options] = [open('ssh2'), { ...UNCHECKED, inPlace: true, protocol: 'scp' } as const]
-    deepEqual(await collectWarnings(() => host.upload(`${near}/a`, far, options)), [])
-    match(
-      String(await collectWarnings(() => host.download(`${far}/hard`, near, options))),
-      /ignored by download/,
-    )
-    equal(sh(near, 'cat hard'), 'new\n')
+    await host.upload(`${near}/a`, far, options)
+    equal(sh(far, 'cat hard'), 'new\n')
   })
 
   it('must be a boolean', () =>

@@ -41,6 +41,10 @@ describe('options in an unquoted command of czmq-device', () => {
     'run -H URL mysql -plovelace shop',
     'run -H URL shutdown -r',
     'poll -H URL -e 1s ls -r folder',
+    'run -H URL systemctl --user restart app',
+    'run -H URL mysql --password=lovelace shop',
+    'run show -H URL version',
+    'run -H URL git checkout -- main',
   ])
     it(`are refused before anything is sent: ${line}`, async () => {
       const { sent, out, err, code } = await start(line)
@@ -69,15 +73,11 @@ describe('options in an unquoted command of czmq-device', () => {
     deepEqual([sent, code], [[], 2])
   })
 
-  for (const [line, flags, ...expected] of [
-    ['run show -H URL --timeout=60s --limit 2 version', '-H, --timeout, --limit', 'show version'],
-    ['run -H URL show -- -r', '--', 'show -r'],
-    ['run -H URL df -h', '-h'],
-  ] as const)
-    it(`cause a warning: ${line}`, async () => {
-      const { sent, err, code } = await start(line)
-      deepEqual([sent, /warning: .*?: (.*?)\./.exec(err)?.[1], code], [expected, flags, 0])
-    })
+  it('cause a warning if the last is -h, which only prints the help', async () => {
+    const { sent, err, code } = await start('run -H URL df -h')
+    deepEqual([sent, code], [[], 0])
+    match(err, /warning: not sent as part of the command: -h\./)
+  })
 
   for (const [line, expected] of [
     ['run -jt 60s show version -rH URL -l2', 'show version'],

@@ -49,7 +49,7 @@ describeWith('frr', HAS_FRR, 'czmq-device configure', () => {
     match((await configure(line, '-f', 'name=sw1', '--diff')).out, /^ip route 10\.9\.0\.0\/16 127\.0\.0\.1$/m)
     const file = join(folder.path, 'other.csv')
     writeFileSync(file, 'name,host,network\nsw1,127.0.0.1,{{ net }}\n')
-    const { err, code } = await configure(line, '-i', file)
+    const { err, code } = await czmqDevice(['configure', join(folder.path, 'lines.txt'), '-i', file])
     match(err, /Network of sw1 is a template/)
     equal(code, 2)
   })

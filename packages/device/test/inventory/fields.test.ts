@@ -30,6 +30,27 @@ describe('an inventory', () => {
     }
   })
 
+  for (const [title, file, text, login] of [
+    ['ssh_port', 'a.csv', 'host,ssh_port\nr1,2022.0', 'ssh://r1:2022 common'],
+    ['sshPort', 'a.json', '[{ "host": "r1", "sshPort": 2022 }]', 'ssh://r1:2022 common'],
+    ['port before ssh_port', 'a.csv', 'host,port,ssh_port\nr1,2201,22', 'ssh://r1:2201 common'],
+    ['no ssh_port for telnet', 'a.csv', 'host,protocol,ssh_port\nr1,telnet,22', 'telnet://r1 common'],
+    ["no ssh_port of Ansible's", 'a.ini', '[web]\nr1 ssh_port=2222', 'ssh://r1 common'],
+    ['Device IP', 'a.csv', 'Hostname,Device IP\nr1,192.0.2.17', 'ssh://192.0.2.17 common'],
+    ['EnableSecret', 'a.csv', 'host,EnableSecret\nr1,tulip', 'ssh://r1 common tulip'],
+    ['EnablePassword', 'a.csv', 'host,EnablePassword\nr1,tulip', 'ssh://r1 common tulip'],
+  ] as const)
+    it(`uses ${title}`, async () => equal(describeLogin((await read({ [file]: text })).r1), login))
+
+  it('keeps ssh_port in data, and hides fields whose names end with password or secret', async () => {
+    const { r1 } = await read({ 'a.csv': 'host,ssh_port,AdminPassword,radiusSecret\nr1,22,tulip,rose' })
+    deepEqual(r1?.data, {
+      ssh_port: '22',
+      adminpassword: { kind: 'secret' },
+      radiussecret: { kind: 'secret' },
+    })
+  })
+
   it('is filtered by any field except the URL, the identity and secrets', async () => {
     const fields = {
       url: 'ssh://r1',

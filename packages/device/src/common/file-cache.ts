@@ -1,6 +1,6 @@
-import { statSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
-import { readText } from './text-file.ts'
+import { decodeText } from '../../../shared/src/encoding.ts'
 
 type ErrorClass = new (message: string) => Error
 
@@ -35,7 +35,7 @@ export class FileCache<Content> {
     try {
       const modified = statSync(file).mtimeMs
       const isCurrent = this.#entries.get(file)?.modified === modified
-      return { modified, text: isCurrent ? null : readText(file) }
+      return { modified, text: isCurrent ? null : decodeText(readFileSync(file)) }
     } catch (error) {
       throw new this.#ReadError(`${file} cannot be read: ${error instanceof Error ? error.message : error}`)
     }

@@ -4,8 +4,8 @@ import { readTemplate } from '../../src/textfsm/template.ts'
 const VALUE = String.raw`Value PORT (\S+)`
 
 describe('A template', () => {
-  it('may have comments, tabs, any line endings, and a byte order mark', () => {
-    const text = `\ufeff# ports\r\n${VALUE}\r\n # more\r\nValue\tList,Required\tVLAN\t(\\d+)\r\n\r\nStart\r\n\t^$PORT -> Record\r\n# end\r\n`
+  it('may have comments, tabs and any line endings', () => {
+    const text = `# ports\r\n${VALUE}\r\n # more\r\nValue\tList,Required\tVLAN\t(\\d+)\r\n\r\nStart\r\n\t^$PORT -> Record\r\n# end\r\n`
     const { values, states } = readTemplate(text, 'ports')
     deepEqual(
       values.map(({ name, options }) => [name, ...options]),

@@ -160,19 +160,20 @@ describeWithHost('the option inPlace', (server) => {
     })
 
     for (const [old, script] of Object.entries({ new: ':', existing: 'echo old | tee a b' }))
-      it(`is named once if the temporary files of ${old} files vanish (${route})`, async () => {
+      it(`is the remedy if the temporary files of ${old} files vanish (${route})`, async () => {
         const host = open(route)
-        const upload = (options: TransferOptions) => {
-          prepare('echo new | tee a b', script)
-          return listWarnings(host, options)
-        }
+        prepare('echo new | tee a b', script)
         observe(() => {
           for (const name of readdirSync(far))
             if (name.endsWith('.part')) rmSync(`${far}/${name}`, { force: true })
         })
-        equal(await upload({ ...UNCHECKED, inPlace: false }), '')
-        match(await upload(UNCHECKED), /^CZMQ_DEVICE_FILE_VANISHED .*app\/[ab]".*inPlace: true.*$/)
-        equal(await upload(UNCHECKED), '')
+        await rejects(host.upload(near, far, UNCHECKED), {
+          name: 'TransferFailed',
+          message: /app\/[ab]" has vanished.*inPlace: true/,
+        })
+        equal(sh(far, 'grep -r new . || :'), '')
+
+        await host.upload(near, far, { ...UNCHECKED, inPlace: true })
         equal(sh(far, 'cat a b'), 'new\nnew\n')
       })
   }

@@ -87,12 +87,16 @@ describeWithSftp(subsystem('gesftpserver'), 'the upload of a folder with links t
   itReplacesLinksWithFiles(bed, ways)
 
   for (const { name: way, getHost, options } of ways)
-    it(`skips links with a warning, and keeps the old ones (${way})`, async () => {
+    it(`fails for a link before it copies a file, and lists the links with onError: 'continue' (${way})`, async () => {
       const local = 'mkdir r2; printf new >r2/a; ln -s r2 current; ln -s r2/a new'
-      deepEqual(await upload(bed, getHost(), [local, 'ln -s r1 current'], options), {
-        skipped: ['current', 'new'],
-        codes: ['CZMQ_DEVICE_SKIPPED'],
+      await rejects(upload(bed, getHost(), [local, 'ln -s r1 current'], options), {
+        name: 'TransferFailed',
+        message: /"app\/(current|new)" cannot be created.*set onError to 'continue'/,
       })
+      checkServer(bed, { current: '-> r1' })
+
+      const result = await getHost().upload(bed.local, 'app', { ...options, recursive, onError: 'continue' })
+      deepEqual([result.failed?.map(({ path }) => path), result.skipped], [['current', 'new'], []])
       checkServer(bed, { 'r2/a': 'new', current: '-> r1' })
     })
 })

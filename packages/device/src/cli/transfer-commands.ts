@@ -10,7 +10,7 @@ export function createTransferCommands(): Command[] {
       .argument('<local>', 'the file')
       .argument('<remote>', 'its name on the devices, or a folder')
       .option('--in-place', 'write each file of a folder under its own name, as scp does')
-      .option('--no-in-place', 'rename temporary files, as by default, but without the warnings about that')
+      .option('--no-in-place', 'rename temporary files, even if a file may lose its ACL, owner or mode')
       .action(async (local: string, remote: string, flags: TransferFlags) => {
         const { upload } = await import('./transfer.ts')
         await upload(local, remote, flags)

@@ -4,8 +4,6 @@ import { once } from 'node:events'
 import { lstatSync, readdirSync, readFileSync, rmSync, watch, writeFileSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { until } from '../../../../test/helpers/until.ts'
-import { collectWarnings } from '../../../../test/helpers/warnings.ts'
-import type { Device, TransferOptions } from '../../src/index.ts'
 import { czmqDevice } from '../bed/command.ts'
 import { testFolder } from '../bed/folder.ts'
 import { describeWithHost } from '../bed/linux-host.ts'
@@ -69,10 +67,6 @@ describeWithHost('the option inPlace', (server) => {
       (bytes) => onChunk(bytes) === 'cut',
       () => link.cut(),
     )
-  const listWarnings = async (host: Device, options: TransferOptions) =>
-    (await collectWarnings(() => host.upload(near, far, options)))
-      .map(({ code, message }) => `${code} ${message}`)
-      .join('\n')
   afterEach(() => observe(() => {}))
   after(remove)
 
@@ -141,7 +135,7 @@ describeWithHost('the option inPlace', (server) => {
       const seen = new Set<string | null>()
       const watcher = watch(far, (_, name) => seen.add(name))
       try {
-        equal(await listWarnings(open(route), { ...UNCHECKED, inPlace: true }), '')
+        await open(route).upload(near, far, { ...UNCHECKED, inPlace: true })
         sh(far, ': >end')
         await until(() => seen.has('end'))
       } finally {
@@ -150,13 +144,16 @@ describeWithHost('the option inPlace', (server) => {
       deepEqual([[...seen].sort().join(), sh(far, 'readlink c d')], ['a,b,c,d,end', 'a\na\n'])
     })
 
-    it(`is named once to each client if a rename may have lost an ACL (${route})`, async () => {
-      prepare('echo new | tee a b', 'echo old | tee a b; chmod 640 a; chmod 770 b')
-      for (const host of [open(route), open(route)]) {
-        equal(await listWarnings(host, { ...UNCHECKED, inPlace: false }), '')
-        match(await listWarnings(host, UNCHECKED), /^CZMQ_DEVICE_ACL_UNKNOWN .*app\/[ab]".*inPlace: true.*$/)
-        equal(await listWarnings(host, UNCHECKED), '')
-      }
+    it(`is not needed to keep an ACL without a checksum, and other files are still renamed (${route})`, async () => {
+      prepare(
+        'echo new | tee acl group',
+        `f=acl; ${WRITABLE.acl}; echo old >group; chmod 640 group; ln group hard`,
+      )
+      const reports: number[] = []
+      const progress = ({ bytes }: { bytes: number }) => reports.push(bytes)
+      const { files } = await open(route).upload(near, far, { ...UNCHECKED, progress })
+      deepEqual([files, reports.at(-1), sh(far, 'cat acl group hard')], [2, 8, 'new\nnew\nold\n'])
+      match(sh(far, 'ls -l acl'), /^-rw-r-----\+/)
     })
 
     for (const [old, script] of Object.entries({ new: ':', existing: 'echo old | tee a b' }))
@@ -177,15 +174,6 @@ describeWithHost('the option inPlace', (server) => {
         equal(sh(far, 'cat a b'), 'new\nnew\n')
       })
   }
-
-  it('is not named for other modes, for files that are written in place anyway, or after a check for ACLs', async () => {
-    const host = open('ssh2')
-    const write = 'mkdir locked; echo text | tee public private foreign locked/a'
-    prepare(`${write} new; chmod 640 new`, write)
-    sh(far, 'chmod 600 private; chown 7 foreign; chmod 660 foreign locked/a; chmod 555 locked')
-    equal(await listWarnings(host, UNCHECKED), '')
-    equal(await listWarnings(host, { recursive: true }), '')
-  })
 
   it('names the partial files on a full disk', async () => {
     prepare('head -c 5000000 /dev/zero | tee a >b', ':')
@@ -214,8 +202,7 @@ describeWithHost('the option inPlace', (server) => {
       writeFileSync(`${path}/hosts.json`, JSON.stringify([{ url: 'ssh://ada@127.0.0.1' }]))
       const hosts = ['-F', server.sshConfig, '-i', `${path}/hosts.json`, '--connect-timeout', '1m']
       const { code, err } = await czmqDevice(['upload', '-r', near, far, ...flags, ...hosts])
-      deepEqual([code, readFileSync(`${far}/a`, 'utf8')], [0, 'new\n'])
+      deepEqual([code, err, readFileSync(`${far}/a`, 'utf8')], [0, '', 'new\n'])
       equal(lstatSync(`${far}/a`).nlink, flags[0] === '--in-place' ? 2 : 1)
-      equal(err.includes('--in-place'), flags.length === 0)
     })
 })

@@ -8,7 +8,7 @@ import { itOnLinux } from '../../../../test/helpers/linux.ts'
 import { itWithSharedClock } from '../../../../test/helpers/shared-clock.ts'
 import { collectWarnings } from '../../../../test/helpers/warnings.ts'
 import { Agent, devices } from '../../src/agent.ts'
-import { type Device, device, Inventory, type Transferred } from '../../src/index.ts'
+import { type Device, device, Inventory, type TransferOptions, type Transferred } from '../../src/index.ts'
 import { czmqDevice } from '../bed/command.ts'
 import { testFolder } from '../bed/folder.ts'
 import { describeWithHost } from '../bed/linux-host.ts'
@@ -152,14 +152,17 @@ os.setxattr('team', 'system.posix_acl_default', acl)`)
   })
 
   for (const way of ['ssh2', 'agent'] as const)
-    it(`warns once if it replaces a file whose ACL is unknown (${way})`, async () => {
+    it(`writes a file in place if its mode suggests an ACL that ls cannot show (${way})`, async () => {
       await using root = device(server.placeOf('root'), LIMITS)
-      const upload = async () =>
-        (await collectWarnings(() => hosts[way].upload(near, far, { recursive }))).map(({ code }) => code)
-      prepare('echo new | tee a b', ':')
+      const upload = async (options: TransferOptions) => {
+        prepare('echo new | tee a b', 'echo old | tee a b; chmod 640 a; ln a a.hard; ln b b.hard')
+        await hosts[way].upload(near, far, { recursive, ...options })
+        return sh(far, 'cat a a.hard b b.hard')
+      }
       await root.exec('ln -s /bin/false /usr/local/bin/ls')
       try {
-        deepEqual([await upload(), await upload(), await upload()], [[], ['CZMQ_DEVICE_ACL_UNKNOWN'], []])
+        equal(await upload({}), 'new\nnew\nnew\nold\n')
+        equal(await upload({ inPlace: false }), 'new\nold\nnew\nold\n')
       } finally {
         await root.exec('rm /usr/local/bin/ls')
       }
@@ -231,12 +234,13 @@ os.setxattr('team', 'system.posix_acl_default', acl)`)
         equal(sh(far, 'cat plain plain.hard labelled labelled.hard'), 'new\nold\nnew\nnew\n')
       }))
 
-  it('does not warn of ACLs on a device that has only BusyBox', () =>
+  it('renames a file with the mode 640 on a device that has only BusyBox', () =>
     withLs('exec busybox ls "$@"', async (host) => {
-      prepare('echo new >a', 'echo old >a')
+      prepare('echo new >a', 'echo old >a; chmod 640 a; ln a hard')
       // The host's /usr is an overlay
       await host.exec('rm -f /usr/bin/setfacl')
-      deepEqual(await collectWarnings(() => host.upload(near, far, { recursive })), [])
+      await host.upload(near, far, { recursive })
+      equal(sh(far, 'cat a hard'), 'new\nold\n')
     }))
 
   itWithSharedClock('writes in place if the check for ACLs times out', () =>
@@ -247,15 +251,16 @@ os.setxattr('team', 'system.posix_acl_default', acl)`)
     }),
   )
 
-  it('does not log in for each upload despite MaxSessions 1', async () => {
-    prepare('echo new >a', ':')
-    const [host, before, count] = [device(server.placeOf('single'), LIMITS), server.countLogins(), 4]
-    resources.push(host)
-    for (let round = 0; round < count; round++) await host.upload(near, '.', { recursive })
-    // A busy sshd can still count a closed channel, so there may be more than one login
-    ok(server.countLogins() - before <= count)
-    equal(sh(server.homeOf('single'), 'cat a'), 'new\n')
-  })
+  for (const checksum of [true, false])
+    it(`does not log in for each upload despite MaxSessions 1 (checksum: ${checksum})`, async () => {
+      prepare('echo new >a; chmod 640 a', ':')
+      const [host, before, count] = [device(server.placeOf('single'), LIMITS), server.countLogins(), 4]
+      resources.push(host)
+      for (let round = 0; round < count; round++) await host.upload(near, '.', { recursive, checksum })
+      // A busy sshd can still count a closed channel, so there may be more than one login
+      ok(server.countLogins() - before <= count)
+      equal(sh(server.homeOf('single'), 'cat a'), 'new\n')
+    })
 
   itOnLinux('replaces a running program and links to files, but follows a link to a folder', async () => {
     prepare(

@@ -1,10 +1,9 @@
-import { deepEqual, equal, match, rejects } from 'node:assert/strict'
-import { chmodSync, statSync } from 'node:fs'
-import { collectWarnings } from '../../../../test/helpers/warnings.ts'
+import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { statSync } from 'node:fs'
 import type { Device, TransferOptions } from '../../src/index.ts'
 import { ROUTES } from '../bed/routes.ts'
 import { describeWithSftp, proftpd, rclone, type SftpBed, subsystem } from '../bed/sftp-servers.ts'
-import { checkServer, fillFolder, observe, readTree, upload } from '../bed/trees.ts'
+import { checkServer, fillFolder, readTree, upload } from '../bed/trees.ts'
 
 const recursive = true
 
@@ -104,45 +103,36 @@ describeWithSftp(subsystem('gesftpserver'), 'the upload of a folder with links t
 describeWithSftp(rclone(), 'the upload of a folder to rclone', (bed) => {
   const scripts = ['printf new | tee a b', 'printf old | tee a b; chmod 600 a b'] as const
 
-  for (const route of ROUTES)
-    it(`warns each client once that a replaced file may have lost its mode (${route})`, async () => {
-      for (const host of [bed.open(route), bed.open(route)]) {
-        deepEqual((await upload(bed, host, [scripts[0], ':'])).codes, [])
-        deepEqual((await upload(bed, host, scripts, { inPlace: false })).codes, [])
-        const warnings = await collectWarnings(() => host.upload(bed.local, 'app', { recursive }))
-        deepEqual(
-          warnings.map(({ code }) => code),
-          ['CZMQ_DEVICE_OWNER_UNKNOWN'],
-        )
-        match(String(warnings), /"app\/[ab]".*owner and mode.*inPlace: true/)
-        deepEqual((await upload(bed, host, scripts)).codes, [])
-        checkServer(bed, { a: 'new', b: 'new' })
-      }
+  const readMode = () => statSync(`${bed.home}/app/a`).mode & 0o777
+
+  for (const { name: way, getHost, options } of listWays(bed, ROUTES))
+    it(`keeps the mode of a replaced file (${way})`, async () => {
+      deepEqual((await upload(bed, getHost(), scripts, options)).codes, [])
+      checkServer(bed, { a: 'new', b: 'new' })
+      equal(readMode(), 0o600)
     })
 
-  it('keeps the mode with inPlace, and does not warn', async () => {
-    deepEqual((await upload(bed, bed.open('ssh2'), scripts, { inPlace: true })).codes, [])
+  it('renames with inPlace: false, which resets the mode', async () => {
+    await upload(bed, bed.open('ssh2'), scripts, { inPlace: false })
     checkServer(bed, { a: 'new', b: 'new' })
-    equal(statSync(`${bed.home}/app/a`).mode & 0o777, 0o600)
-  })
-
-  it('leaves all files private after the remedy of CZMQ_DEVICE_OWNER_UNKNOWN', async () => {
-    const host = bed.open('ssh2')
-    const replaced = ['app/a', 'app/b']
-    const readModes = () => replaced.map((file) => statSync(`${bed.home}/${file}`).mode & 0o777)
-    const uploadInPlace = () => observe(() => host.upload(bed.local, 'app', { recursive, inPlace: true }))
-    await upload(bed, host, scripts, { inPlace: true })
-    const warning = String(await collectWarnings(() => host.upload(bed.local, 'app', { recursive })))
-    await uploadInPlace()
-    deepEqual(readModes(), [0o644, 0o644], 'inPlace alone restores nothing')
-
-    const named = replaced.filter((file) => warning.includes(`"${file}"`))
-    const toRestore = warning.includes('restore them for all replaced files') ? replaced : named
-    for (const file of toRestore) chmodSync(`${bed.home}/${file}`, 0o600)
-    match(warning, /and set inPlace: true/)
-    fillFolder(bed.local, 'printf newer | tee a b')
-    deepEqual((await uploadInPlace()).codes, [])
-    checkServer(bed, { a: 'newer', b: 'newer' })
-    deepEqual(readModes(), [0o600, 0o600])
+    equal(readMode(), 0o644)
   })
 })
+
+for (const [name, command] of Object.entries({
+  'refuses commands': (path: string) =>
+    `case $SSH_ORIGINAL_COMMAND in sftp-server*) exec ${path}; esac; exit 1`,
+  'ignores commands': (path: string) =>
+    `case $SSH_ORIGINAL_COMMAND in sftp-server*) exec ${path}; esac; cat >/dev/null`,
+}))
+  describeWithSftp(
+    subsystem('sftp-server', command),
+    `the upload of a folder to an account that ${name}`,
+    (bed) => {
+      it('writes only the files in place whose modes suggest an ACL', async () => {
+        const remote = 'printf old | tee a b; chmod 640 a; ln a a.hard; ln b b.hard'
+        await upload(bed, bed.open('ssh2'), ['printf new | tee a b; ln -s a c', remote])
+        checkServer(bed, { a: 'new', 'a.hard': 'new', b: 'new', 'b.hard': 'old', c: '-> a' })
+      })
+    },
+  )

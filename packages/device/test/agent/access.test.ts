@@ -1,6 +1,8 @@
-import { deepEqual, equal, match, rejects } from 'node:assert/strict'
+import { equal, match, rejects } from 'node:assert/strict'
+import { once } from 'node:events'
 import { chmodSync, chownSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
-import { Context, invoke, Nameserver } from '@czmq/remote'
+import { connect } from 'node:net'
+import { ConfigurationError, Context, invoke, Nameserver } from '@czmq/remote'
 import { Certificate } from 'czmq'
 import { describeOnLinux } from '../../../../test/helpers/linux.ts'
 import { freePort } from '../../../../test/helpers/port.ts'
@@ -10,7 +12,6 @@ import { DEVICE_INTERFACE } from '../../src/agent/messages.ts'
 import { Agent, type AgentOptions, devices } from '../../src/agent.ts'
 import { Inventory } from '../../src/index.ts'
 import { czmqDevice } from '../bed/command.ts'
-import { captureWarnings } from '../bed/warnings.ts'
 
 /** An id that has no account and no group. */
 const UNUSED_ID = 54_321
@@ -45,46 +46,55 @@ describeOnLinux('access to an agent', () => {
       ...options,
     })
 
-  async function listWarnings(folder: string, umask: number, options: Partial<AgentOptions> = {}) {
+  /** Resolves to 'started', or to the message with which the agent has refused to start. */
+  async function tryStart(folder: string, umask: number, options: Partial<AgentOptions> = {}) {
     const previous = process.umask(umask)
-    return captureWarnings(async () => {
-      await using _agent = await start(folder, options).finally(() => process.umask(previous))
-    })
+    try {
+      await using _agent = await start(folder, options)
+      return 'started'
+    } catch (error) {
+      if (error instanceof ConfigurationError) return error.message
+      throw error
+    } finally {
+      process.umask(previous)
+    }
   }
 
-  it('causes one warning if other users can write to its socket files', async () => {
+  it('is refused if other users can write to a socket file, until its folder is private', async () => {
     const folder = createFolder(0o711)
-    const warnings = await listWarnings(folder, 0, { address: [`ipc://${folder}/a`, `ipc://${folder}/b`] })
-    equal(warnings.length, 1)
-    match(warnings.join(), /^Other users can connect to ipc:.*mode 700/)
+    const address = [`ipc://${createFolder(0o700)}/a`, `ipc://${folder}/b`]
+    match(await tryStart(folder, 0, { address }), /^Other users could connect to ipc:.*\/b .*mode 700/)
+    await rejects(once(connect(`${folder}/b`), 'connect'), /ECONNREFUSED|ENOENT/)
+    chmodSync(folder, 0o700)
+    equal(await tryStart(folder, 0, { address }), 'started')
   })
 
-  it('causes no warning if the umask or any folder above the file protects it', async () => {
-    deepEqual(await listWarnings(createFolder(0o777), 0o022), [])
+  it('is protected by the umask, or by any folder above the file', async () => {
+    equal(await tryStart(createFolder(0o777), 0o022), 'started')
     const inner = `${createFolder(0o700)}/inner`
     mkdirSync(inner, 0o755)
     symlinkSync(inner, `${top}/link`)
-    deepEqual(await listWarnings(`${top}/link`, 0), [])
+    equal(await tryStart(`${top}/link`, 0), 'started')
   })
 
   itIf('root', process.getuid?.() === 0)(
-    "causes a warning for a group, except the user's private group",
+    "is refused for a group, except the user's private group",
     async () => {
-      equal((await listWarnings(createFolder(0o2750, UNUSED_ID), 0o002)).length, 1)
-      deepEqual(await listWarnings(createFolder(0o2750, 0), 0o002), [])
+      match(await tryStart(createFolder(0o2750, UNUSED_ID), 0o002), /^Other users/)
+      equal(await tryStart(createFolder(0o2750, 0), 0o002), 'started')
     },
   )
 
-  it('causes a warning unless callers are restricted, or insecure is set', async () => {
+  it('is refused unless callers are restricted, or insecure is set', async () => {
     const validate = () => null
-    for (const [options, count] of [
-      [{ insecure: true }, 0],
-      [{ rules: [] }, 0],
-      [{ authentication: { validate, policy: 'required' } }, 0],
-      [{ authentication: { validate } }, 0],
-      [{ authentication: { validate, policy: 'optional' } }, 1],
+    for (const [options, expected] of [
+      [{ insecure: true }, /^started/],
+      [{ rules: [] }, /^started/],
+      [{ authentication: { validate, policy: 'required' } }, /^started/],
+      [{ authentication: { validate } }, /^started/],
+      [{ authentication: { validate, policy: 'optional' } }, /^Other users.*insecure: true/],
     ] as const)
-      equal((await listWarnings(createFolder(0o755), 0, options)).length, count, JSON.stringify(options))
+      match(await tryStart(createFolder(0o755), 0, options), expected, JSON.stringify(options))
   })
 
   it('needs a token with authentication, unless the policy is optional', async () => {
@@ -97,22 +107,21 @@ describeOnLinux('access to an agent', () => {
       [0o700, {}, false],
       [0o700, { address, insecure: true }, false],
       [0o700, { address, rules: [{ allow: 'call' }] }, false],
-      [0o700, { address, authentication: { ...authentication, policy: 'optional' } }, true],
-    ] as const)
-      await captureWarnings(async () => {
-        const previous = process.umask(0)
-        await using agent = await start(createFolder(mode), {
-          certificate,
-          authentication,
-          ...options,
-        }).finally(() => process.umask(previous))
-        await using context = new Context({ timeout: 60_000, connectTimeout: 60_000 })
-        const proxy = context.connect(`${agent.addresses[0]}#${certificate.publicKey}`, DEVICE_INTERFACE)
-        await invoke(proxy, 'tables', [], { token: 'ada' })
-        await rejects(invoke(proxy, 'tables', [], { token: 'eve' }), { name: 'AccessDenied' })
-        const anonymous = invoke(proxy, 'tables', [])
-        await (isOpen ? anonymous : rejects(anonymous, /needs a token/))
-      })
+      [0o700, { authentication: { ...authentication, policy: 'optional' } }, true],
+    ] as const) {
+      const previous = process.umask(0)
+      await using agent = await start(createFolder(mode), {
+        certificate,
+        authentication,
+        ...options,
+      }).finally(() => process.umask(previous))
+      await using context = new Context({ timeout: 60_000, connectTimeout: 60_000 })
+      const proxy = context.connect(`${agent.addresses[0]}#${certificate.publicKey}`, DEVICE_INTERFACE)
+      await invoke(proxy, 'tables', [], { token: 'ada' })
+      await rejects(invoke(proxy, 'tables', [], { token: 'eve' }), { name: 'AccessDenied' })
+      const anonymous = invoke(proxy, 'tables', [])
+      await (isOpen ? anonymous : rejects(anonymous, /needs a token/))
+    }
   })
 
   it('must be restricted on TCP, even with a certificate', async () => {
@@ -163,9 +172,9 @@ describeOnLinux('access to an agent', () => {
     }
   })
 
-  it('causes a warning for a legacyAddress on TCP', async () => {
+  it('is refused for a legacyAddress on TCP', async () => {
     const legacyAddress = `tcp://127.0.0.1:${await freePort('tcp')}`
-    match(String(await listWarnings(createFolder(0o700), 0o022, { legacyAddress })), /connect to tcp:/)
+    match(await tryStart(createFolder(0o700), 0o022, { legacyAddress }), /connect to tcp:/)
   })
 
   it('is awaited, even for an unknown device, if no agent is running', async () => {

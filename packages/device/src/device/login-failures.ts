@@ -15,12 +15,11 @@ const BANNER_SENTENCE = /\b(unauthori[sz]ed|will be|are|if you|to (all )?others|
 const BUSY =
   /\b(busy|in use|try (again )?later|(too many|maximum|no (more|free))\b.*\b(sessions|connections|users|lines))\b/i
 
-export const MASTER_ADVICE = "Set sshConfig to a file without ControlPath, or transport to 'ssh2'"
-
 /** Adds advice to an error of a login through the user's master connection, if no prompt was found. */
 export function addMasterAdvice(error: unknown): void {
   if (error instanceof Timeout || error instanceof PromptNotFound)
-    error.message += `. ssh has reused your open connection, on which a shell without line editing cannot read a line. ${MASTER_ADVICE}`
+    error.message +=
+      ". ssh has reused your open connection, on which a shell without line editing cannot read a line. Set sshConfig to a file without ControlPath, or transport to 'ssh2'"
 }
 
 /** Adds advice to the timeout of a local shell that has printed nothing. Returns other errors unchanged. */

@@ -49,6 +49,7 @@ export function buildSettingsCommand(file: string | undefined): string | null {
   return /["'\\%#!\r\n]/.test(path) ? null : `ssh -GTF '${path}' -- '%n'`
 }
 
-function resolvePath(file: string): string {
+/** Returns the absolute path of a file that an option names. */
+export function resolvePath(file: string): string {
   return resolve(file.replace(/^~(?=[/\\])/, homedir()))
 }

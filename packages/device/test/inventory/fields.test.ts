@@ -14,20 +14,24 @@ describe('an inventory', () => {
     equal(describeLogin(r1), 'ssh://ada@r1:22 cisco-ios')
   })
 
-  it('warns once that its field hostKey is only data, and shows how to apply it', async () => {
-    const key = `SHA256:${'A'.repeat(43)}`
-    for (const name of ['hostKey', 'host_key', 'Host Key']) {
-      const inventory = await readTable(`name,${name}\nr1,\nr2,${key}\nr3,known`)
-      const [warning = '', ...others] = inventory.warnings
-      match(warning, /hosts\.csv:3: the field .* is only data/)
-      deepEqual(others, [])
-      const advice = new Function('Inventory', 'inventory', `return ${/Inventory\.of.*\)/.exec(warning)}`)
-      const applied: Inventory = advice(Inventory, inventory)
-      deepEqual(
-        [...applied].map(({ target }) => target.hostKey),
-        [undefined, key, 'known'],
-      )
-    }
+  const KEY = `SHA256:${'A'.repeat(43)}`
+
+  for (const name of ['hostKey', 'host_key', 'Host Key'])
+    it(`applies the column ${name}, and fails only a device with an invalid value`, async () => {
+      const { r1, r2, r3, r4 } = await read({ 'a.csv': `name,${name}\nr1,\nr2,${KEY}\nr3,known\nr4,yes` })
+      deepEqual([r1?.target.hostKey, r2?.target.hostKey, r3?.target.hostKey], [undefined, KEY, 'known'])
+      match(describeLogin(r4), /a\.csv:5: hostKey is "yes", not 'new', 'known' or a fingerprint/)
+    })
+
+  it('applies a variable host_key only if it looks like a policy or a fingerprint', async () => {
+    const values = [KEY, 'known', '/etc/ssh/key', '"{{ a | b }}"']
+    const lines = values.map((value, index) => `r${index} host_key=${value}`)
+    const entries = Object.values(await read({ 'a.ini': ['[web]', ...lines].join('\n') }))
+    deepEqual(
+      entries.map(({ target, error }) => error ?? target.hostKey),
+      [KEY, 'known', undefined, undefined],
+    )
+    equal((await read({ 'hosts.yaml': `r1:\n  data:\n    host_key: ${KEY}` })).r1?.target.hostKey, KEY)
   })
 
   for (const [title, file, text, login] of [

@@ -1,4 +1,4 @@
-import { deepEqual, equal, match, rejects } from 'node:assert/strict'
+import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
@@ -8,7 +8,6 @@ import { openMaster } from '../bed/master.ts'
 import { startPasswordServer } from '../bed/passwords.ts'
 import { hasProgram } from '../bed/programs.ts'
 import { HAS_SSHD, type Sshd, startSshd } from '../bed/sshd.ts'
-import { captureWarnings } from '../bed/warnings.ts'
 
 type HostKey = NonNullable<Place['hostKey']>
 
@@ -16,12 +15,11 @@ const WRONG: HostKey = `SHA256:${'A'.repeat(43)}`
 const REFUSED = { name: 'HostKeyRefused' }
 const hasPrograms = HAS_SSHD && ['zsh', 'fish', 'tcsh', 'busybox', 'which'].every(hasProgram)
 
-/** Logs in, and resolves to the warnings. */
-function logIn(...route: Target[]): Promise<string[]> {
-  return captureWarnings(async () => {
-    await using host = device(route)
-    equal(await host('echo a'), 'a')
-  })
+const SEPARATE_LOGIN = { message: /does not use an open master connection .* remove hostKey$/ }
+
+async function logIn(...route: Target[]): Promise<void> {
+  await using host = device(route)
+  equal(await host('echo a'), 'a')
 }
 
 describeWith('sshd or a shell', hasPrograms, 'a fingerprint in hostKey', () => {
@@ -74,7 +72,7 @@ describeWith('sshd or a shell', hasPrograms, 'a fingerprint in hostKey', () => {
     it(`is checked from ${shell} on a jump host that knows a key of another type`, async () => {
       await rejects(logIn(createHop({ shell }), pin(WRONG)), REFUSED)
       equal(existsSync(sessions), false)
-      deepEqual(await logIn(createHop({ shell }), pin(secondKey)), [])
+      await logIn(createHop({ shell }), pin(secondKey))
     })
 
   for (const profile of ['set -e', "alias cat='cat -n'", "alias env='env | sort'"])
@@ -82,7 +80,7 @@ describeWith('sshd or a shell', hasPrograms, 'a fingerprint in hostKey', () => {
       writeFileSync(`${path}/profile`, `${profile}\n`)
       const hop = createHop({ shell: `bash --rcfile ${path}/profile` })
       await rejects(logIn(hop, pin(WRONG)), REFUSED)
-      deepEqual(await logIn(hop, pin(secondKey)), [])
+      await logIn(hop, pin(secondKey))
     })
 
   it('is checked before a jump host sends the password', async () => {
@@ -97,12 +95,14 @@ describeWith('sshd or a shell', hasPrograms, 'a fingerprint in hostKey', () => {
     }
   })
 
-  it("causes a warning if the jump host's client has none of OpenSSH's options", async () => {
-    const prelude = 'case " $*" in *" -"[VoGO]*) echo unknown option; exit 1; esac'
-    match(
-      (await logIn(createHop({ prelude }), pin(secondKey))).join(),
-      /fingerprint in hostKey was not checked/,
-    )
+  it("is refused if the jump host's client shows no key, until the host forwards or it is removed", async () => {
+    const hop = createHop({ prelude: 'case " $*" in *" -"[VoGO]*) echo unknown option; exit 1; esac' })
+    await rejects(logIn(hop, pin(secondKey)), {
+      ...REFUSED,
+      message: /forward the connection, or remove hostKey/,
+    })
+    await logIn({ ...hop, onward: 'tunnel' }, { ...sshd.place, hostKey: right })
+    await logIn(hop, sshd.place.url)
   })
 
   it("is checked before the user's master connection is used", async () => {
@@ -113,7 +113,7 @@ describeWith('sshd or a shell', hasPrograms, 'a fingerprint in hostKey', () => {
     await rejects(wrong.exec('id'), REFUSED)
     await rejects(logIn({ ...master.place, hostKey: WRONG, transport: 'ssh2' }), REFUSED)
     equal(existsSync(sessions), false)
-    for (const hostKey of [right, secondKey]) deepEqual(await logIn({ ...master.place, hostKey }), [])
+    for (const hostKey of [right, secondKey]) await logIn({ ...master.place, hostKey })
     await rejects(wrong('id'), REFUSED)
   })
 
@@ -122,30 +122,40 @@ describeWith('sshd or a shell', hasPrograms, 'a fingerprint in hostKey', () => {
     const hop = createHop({ config: master.place.sshConfig })
     await rejects(logIn(hop, pin(WRONG)), REFUSED)
     equal(existsSync(sessions), false)
-    deepEqual(await logIn(hop, pin(right)), [])
+    await logIn(hop, pin(right))
   })
 
-  it('is checked once for a master, and causes a warning if no other connection is possible', async () => {
+  it('is checked once for a master, which is not used if no other connection is possible', async () => {
     await using master = await openMaster(sshd)
     await logIn({ ...master.place, hostKey: right })
     appendFileSync(master.place.sshConfig, 'ProxyCommand false\n')
-    deepEqual(await logIn({ ...master.place, hostKey: right }), [])
-    match((await logIn({ ...master.place, hostKey: secondKey })).join(), /hostKey was not checked/)
+    await logIn({ ...master.place, hostKey: right })
+
+    rmSync(sessions)
+    const hop = createHop({ config: master.place.sshConfig })
+    await rejects(logIn({ ...master.place, hostKey: secondKey }), SEPARATE_LOGIN)
+    await rejects(logIn(hop, pin(secondKey)), SEPARATE_LOGIN)
+    equal(existsSync(sessions), false)
+    await logIn(master.place)
+    await logIn(hop, sshd.place.url)
   })
 
-  it('delays only the first login through a master if the host ignores new connections', async () => {
+  it("is not needed for 'known', with which ssh logs in beside a master", async () => {
     await using master = await openMaster(sshd)
-    appendFileSync(
-      master.place.sshConfig,
-      `ProxyCommand sh -c 'echo tried >>${path}/attempts; exec sleep 60'\n`,
-    )
-    await using host = device({ ...master.place, hostKey: right }, { connectTimeout: 5000 })
-    await captureWarnings(async () => {
-      await host.open()
-      await host.close()
-      equal(await host('echo a'), 'a')
-    })
-    equal(readFileSync(`${path}/attempts`, 'utf8'), 'tried\n')
+    const known = { ...master.place, hostKey: 'known' } as const
+    await rejects(logIn({ ...known, knownHosts: '/dev/null' }), REFUSED)
+    // The configuration has no key, so only the master can log in
+    await rejects(logIn(known), SEPARATE_LOGIN)
+    await rejects(logIn(createHop({ config: master.place.sshConfig }), pin('known')), SEPARATE_LOGIN)
+    equal(existsSync(sessions), false)
+    await logIn({ ...known, identity: String(sshd.place.identity) })
+  })
+
+  it('is the remedy if a jump host cannot store the key that its ssh has asked about', async () => {
+    const config = `${path}/read-only`
+    writeFileSync(config, `UserKnownHostsFile /dev/null/known\nIdentityFile ${sshd.place.identity}\n`)
+    await rejects(logIn(createHop({ config }), sshd.place.url), { ...REFUSED, message: /cannot be stored/ })
+    await logIn(createHop({ config }), pin(right))
   })
 
   for (const question of [
@@ -158,9 +168,8 @@ describeWith('sshd or a shell', hasPrograms, 'a fingerprint in hostKey', () => {
       try {
         await logIn(place)
         for (const hostKey of ['known', secondKey] as const) {
-          for (const transport of ['openssh', 'ssh2'] as const)
-            deepEqual(await logIn({ ...place, hostKey, transport }), [])
-          deepEqual(await logIn(createHop(), { ...place, hostKey }), [])
+          for (const transport of ['openssh', 'ssh2'] as const) await logIn({ ...place, hostKey, transport })
+          await logIn(createHop(), { ...place, hostKey })
         }
       } finally {
         await server.stop()

@@ -14,7 +14,6 @@ import { describeNeeding, SSH_LOGIN } from '../bed/programs.ts'
 import { HAS_SSHD, startSshd } from '../bed/sshd.ts'
 import { HAS_TELNETD, startTelnetd } from '../bed/telnetd.ts'
 import { startTerminalServer } from '../bed/terminal-server.ts'
-import { captureWarnings } from '../bed/warnings.ts'
 
 describeNeeding(
   [...SSH_LOGIN, 'busybox sh', 'busybox telnet', 'which'],
@@ -141,18 +140,15 @@ describeNeeding(
         })
     })
 
-    it('warns once of an unchecked fingerprint if a wrapper of ssh forces its known_hosts', async () => {
+    it('refuses a fingerprint before the password if a wrapper of ssh forces its known_hosts', async () => {
       const [hop, target] = [await run(startPasswordServer({ programs })), await run(startPasswordServer())]
       const to = (more: Partial<Place>) => through(ssh(hop.port, { onward: 'shell' }), ssh(target.port, more))
-      const warnings = await captureWarnings(async () => {
-        const pinned = to({ hostKey: `SHA256:${'A'.repeat(43)}` })
-        for (const host of [to({}), pinned, pinned]) {
-          equal(await host('echo a'), 'a')
-          await host.close()
-        }
+      equal(await to({})('echo a'), 'a')
+      await rejects(to({ hostKey: `SHA256:${'A'.repeat(43)}` })('echo a'), {
+        name: 'HostKeyRefused',
+        message: /has not shown the host key/,
       })
-      equal(warnings.length, 1)
-      match(warnings.join(), /The fingerprint in hostKey was not checked/)
+      deepEqual(target.attempts, ['lovelace'])
     })
 
     for (const [question, isAboutKey] of [
@@ -170,8 +166,9 @@ describeNeeding(
         for (const hostKey of ['known', `SHA256:${'A'.repeat(43)}`, 'new'] as const) {
           const host = through(`telnet://127.0.0.1:${hop.port}`, { url: 'ssh://ada@127.0.0.1', hostKey })
           const isRefused = isAboutKey && hostKey !== 'new'
-          if (isRefused) await rejects(host.open(), { name: 'HostKeyRefused' })
-          else await captureWarnings(async () => match(await host('version'), /^Version 1/))
+          if (isRefused || hostKey.startsWith('SHA256'))
+            await rejects(host.open(), { name: 'HostKeyRefused' })
+          else match(await host('version'), /^Version 1/)
           equal(hop.typed.splice(0).includes('yes'), !isRefused)
         }
       })

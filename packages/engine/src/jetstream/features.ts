@@ -1,4 +1,4 @@
-// Searches encoded JSON for kinds of values that earlier versions do not support. The content of a user's
+// Searches encoded JSON for the kinds of values that decide the layout of a queue's task. The content of a user's
 // string cannot match by accident, because JSON escapes the quotes in it.
 
 const FEATURE_PATTERNS = {

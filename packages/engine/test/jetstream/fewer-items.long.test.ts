@@ -9,7 +9,7 @@ import { describeNats } from './nats.ts'
 import { openRewrittenLink } from './rewritten-link.ts'
 
 const REFUSAL =
-  /^Error: A batch with this id has more items than the \d+ of this run\. Pass all its items, or use a new id$/
+  /^Error: A batch with this id has more items than the \d+ of this run\. Pass all its items, or use a new id for a different batch$/
 const id = { id: 'a' }
 
 const twice = (value: number) => 2 * value

@@ -1,6 +1,6 @@
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import { execFile, execFileSync } from 'node:child_process'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { type Box, type CommandContext, startBox } from '../bed/box.ts'
@@ -12,6 +12,7 @@ describe('czmq-device', () => {
   const { path, remove } = testFolder()
   let box: Box
   let session = ''
+  let shownSecret = 'Tulip'
   before(async () => {
     const leave = (talk: CommandContext) => {
       talk.prompt = 'r1#'
@@ -31,12 +32,11 @@ describe('czmq-device', () => {
         },
         end: leave,
         odd: ({ say }) => say('The moon is full\r\n'),
-        show: ({ say }, what) =>
-          say(
-            what === 'running-config'
-              ? 'enable password Tulip\r\nend\r\n'
-              : `${session || 'other'} pendingCommitTimer\r\n`,
-          ),
+        show: ({ say }, what) => {
+          if (what === 'running-config') return say('enable password Tulip\r\nend\r\n')
+          if (what === '| grep .') return say(`set password ENC ${shownSecret}\r\nend\r\n`)
+          return say(`${session || 'other'} pendingCommitTimer\r\n`)
+        },
       },
     })
   })
@@ -90,6 +90,22 @@ describe('czmq-device', () => {
       urlOf('iosxr'),
     ])
     deepEqual([code, /no line was sent/.test(err), box.typed.includes('never')], [1, true, false])
+  })
+
+  it('backup keeps the last file if the account may not read secrets, except with --secrets partial', async () => {
+    const args = ['backup', join(path, 'firewalls'), '-i', hosts('fortios')]
+    const read = () => readFileSync(join(path, 'firewalls/r0'), 'utf8')
+    await czmqDevice(args)
+
+    shownSecret = 'XXXX'
+    const { code, err } = await czmqDevice(args)
+    equal(code, 1)
+    match(err, /leaves secrets out.*--secrets partial/)
+    match(read(), /Tulip/)
+
+    const partial = await czmqDevice([...args, '--secrets', 'partial'])
+    deepEqual([partial.code, partial.err], [0, ''])
+    match(read(), /XXXX/)
   })
 
   it('warns if a program exits while its session holds a trial commit', async () => {

@@ -2,6 +2,7 @@ import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { join } from 'node:path'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { device, Inventory } from '../../src/index.ts'
+import { startAgentFor } from '../bed/agent.ts'
 import { startBox } from '../bed/box.ts'
 import { fixedScript, type Script, type ScriptedSession, withScript } from '../bed/scripted.ts'
 import { captureWarnings } from '../bed/warnings.ts'
@@ -213,6 +214,26 @@ describe('during a trial commit of VyOS,', () => {
     await replayed.configure('set a', { confirm: 5 })
     await replayed.save()
     equal((await replayed.configure('set b')).at(-1)?.command, 'commit')
+  })
+})
+
+describe('a trial commit through an agent', () => {
+  it('is confirmed by confirm(), but not by an empty list', async () => {
+    const box = await startBox({
+      prompt: 'pe#',
+      commands: { configure: (talk) => (talk.prompt = 'pe(config)#'), end: (talk) => (talk.prompt = 'pe#') },
+    })
+    const { host, stop } = await startAgentFor({ url: `telnet://127.0.0.1:${box.port}/iosxr` })
+    try {
+      await host.configure('line', { confirm: 5 })
+      await rejects(host.configure([]), PENDING)
+      equal(box.typed.includes('commit'), false)
+      await host.confirm()
+      equal(box.typed.includes('commit'), true)
+    } finally {
+      await stop()
+      await box.stop()
+    }
   })
 })
 

@@ -29,12 +29,4 @@ describeNetwork('the programs with zbeacon in the guide', () => {
     assert.deepEqual(found, { code: 0, signal: null, stdout: 'found you\n', stderr: '' })
     assert.deepEqual(await served, { code: 0, signal: null, stdout: '1\n', stderr: '' })
   })
-
-  it('lose the beacon, with a warning, if no listener refers to it', async () => {
-    const { stdout, stderr } = await runCode(service.replace('zbeacon.destroy(beacon)', '') + COLLECT, {
-      onStart: (child) => child.stderr?.once('data', () => child.kill('SIGTERM')),
-    })
-    assert.equal(stdout, '0\n')
-    assert.match(stderr, /CZMQ_COLLECTED.*A zbeacon /)
-  })
 })

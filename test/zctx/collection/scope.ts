@@ -6,11 +6,14 @@ import {
   type Pointer,
   Pull,
   type Zctx,
+  zactor,
   zauth,
   zbeacon,
   zctx,
   zgossip,
   zmq,
+  zproxy,
+  zsock,
   zstr,
   zthread,
 } from '../../../src/index.ts'
@@ -63,6 +66,12 @@ function bindNode(): zgossip.Zgossip {
   const node = zgossip.new()
   zgossip.bind(node, `inproc://${crypto.randomUUID()}`)
   return node
+}
+
+function createProxy(...sides: ('frontend' | 'backend')[]): zproxy.Zproxy {
+  const proxy = zproxy.new()
+  for (const side of sides) zproxy[side](proxy, zmq.DEALER, `@inproc://${crypto.randomUUID()}`)
+  return proxy
 }
 
 export const USERS = {
@@ -121,17 +130,36 @@ export const USERS = {
     const beacon = C.zbeacon_new(pointer, await freePort('udp')) ?? fail()
     return () => C.zbeacon_destroy([beacon])
   },
-  'a result of shadowZmqCtx': (context) => destroyLater(zctx.shadowZmqCtx(addressOf(context))),
+  'a result of shadowZmqCtx': (context) => {
+    zctx.destroy(zctx.shadow(context))
+    return destroyLater(zctx.shadowZmqCtx(C.zctx_underlying(pointerOf(context)) ?? fail()))
+  },
 } satisfies Record<string, User>
 
-export const DROPS = {
+export const WORK = {
   'a context whose address was taken': () => zctx.underlying(new Context().handle),
+  'a context whose address was taken from a shadow': () => {
+    using shadow = zctx.shadow(zctx.new())
+    zctx.underlying(shadow)
+  },
   'a bound zgossip': bindNode,
+  'a zproxy with both ends': () => createProxy('frontend', 'backend'),
+  'a running zactor': () =>
+    zactor.new((pipe) => {
+      zsock.signal(pipe, 0)
+      zstr.recv(pipe)
+    }),
   'an announcing zbeacon': announce,
+} satisfies Record<string, Drop>
+
+export const DROPS = {
   'idle objects': async () => {
     await new Pull({ context: new Context() }).bind('tcp://127.0.0.1:*')
     zgossip.publish(zgossip.new(), 'key', 'value')
     zgossip.destroy(bindNode())
+    createProxy('frontend')
+    zproxy.destroy(createProxy('frontend', 'backend'))
+    zactor.new((pipe) => zsock.signal(pipe, 0))
     C.zauth_new(pointerOf(zctx.new()))
     C.zctx_underlying(pointerOf(new Context().handle))
     const destroyed = zctx.new()
@@ -146,4 +174,5 @@ export const DROPS = {
 } satisfies Record<string, Drop>
 
 export type UserName = keyof typeof USERS
+export type WorkName = keyof typeof WORK
 export type DropName = keyof typeof DROPS

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { linkSync, lstatSync, readFileSync, writeFileSync } from 'node:fs'
+import { linkSync, lstatSync, readFileSync, unlinkSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
-import { capability, Pull, zsock } from '../../src/index.ts'
+import { capability, Pull, Push, zmq, zproxy, zsock } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { describeIf } from '../helpers/skip.ts'
 import { collectWarnings } from '../helpers/warnings.ts'
@@ -33,14 +33,40 @@ describeIf('ipc://', capability.ipc === true)('binding an ipc:// path', () => {
     assert.ok(lstatSync(empty).isSocket())
   })
 
-  it('warns once if a socket is listening there', async () => {
-    const path = join(folder(), 'live')
-    const warnings = await collectWarnings(async () => {
-      for (let count = 0; count < 3; count++) await bind(path)
-    })
-    assert.deepEqual(
-      warnings.map(({ code }) => code),
-      ['CZMQ_IPC_PATH_TAKEN'],
-    )
+  it('leaves a listening socket its path', async () => {
+    const path = join(folder(), 'service')
+    const service = open(new Pull())
+    const address = await service.bind(`ipc://${path}`)
+    await assert.rejects(bind(path), { code: 'EADDRINUSE', message: /running twice.*unlink the path first/ })
+    assert.throws(() => zsock.newPull(address), { code: 'EADDRINUSE' })
+
+    const client = open(new Push())
+    client.connect(address)
+    await client.send('order')
+    assert.equal(String(await service.receive()), 'order')
+  })
+
+  it('takes over a path that was unlinked', async () => {
+    const path = join(folder(), 'unlinked')
+    await bind(path)
+    unlinkSync(path)
+    assert.equal(await bind(path), `ipc://${path}`)
+  })
+
+  it('waits for a listener that is closing, without blocking', async () => {
+    const path = join(folder(), 'closing')
+    const server = createServer().listen(path)
+    await once(server, 'listening')
+    const bound = bind(path)
+    server.close()
+    assert.equal(await bound, `ipc://${path}`)
+  })
+
+  it('binds a path again at once after closing, and then protects it from a proxy', async () => {
+    const address = `ipc://${join(folder(), 'again')}`
+    using proxy = zproxy.new()
+    zsock.destroy(zsock.newPull(address))
+    await open(new Pull()).bind(address)
+    assert.throws(() => zproxy.frontend(proxy, zmq.PULL, address), { code: 'EADDRINUSE' })
   })
 })

@@ -3,7 +3,7 @@ import { catchSignals, checkSignals, interruption, isSignalCheckDue } from './en
 import { closeImmediately, createSocket, type EndpointOptions, type OpenedSocket } from './opening.ts'
 import { printLine } from './output.ts'
 import type { TypeName } from './socket-types.ts'
-import { asReceiver, asSender, explainTimeout } from './transfer.ts'
+import { asReceiver, asSender, explainTimeout, trySend } from './transfer.ts'
 
 /** The options of `czmq bench`. */
 export interface BenchOptions extends EndpointOptions {
@@ -57,7 +57,7 @@ async function sendMessages(opened: OpenedSocket, { count, size, timeout = -1 }:
   const start = performance.now()
   for (const { sent } = opened; sent.messages < count; sent.messages++) {
     if (sent.messages % CLOCK_INTERVAL_MESSAGES === 0 && isSignalCheckDue()) await checkSignals()
-    if (!socket.trySend(message))
+    if (!trySend(socket, message))
       await explainTimeout(opened, socket.send(message, { timeout, signal: interruption }))
   }
   await flushAndClose(opened)

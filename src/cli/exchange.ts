@@ -96,8 +96,14 @@ async function awaitPeers(
   if (wait === undefined) return
   if (!(socket instanceof XPublisher)) return peers.waitFor(wait, timeout)
   if (wait > 1) socket.verbosity = 'allSubs'
-  await waitForSubscriptions(socket, wait, timeout)
-  void ignoreSubscriptions(socket)
+  try {
+    await waitForSubscriptions(socket, wait, timeout)
+  } catch (error) {
+    await peers.throwIfCauseOf(error)
+    throw error
+  }
+  // The next send reports a failure
+  ignoreSubscriptions(socket).catch(() => undefined)
 }
 
 /** Runs `work`, then closes the socket and delivers its queued messages, even if `work` has failed. */

@@ -55,7 +55,7 @@ export async function sendAll(
 
     try {
       opened.peers.throwIfRejected()
-      if (!socket.trySend(message))
+      if (!trySend(socket, message))
         await explainTimeout(opened, socket.send(message, { timeout, signal: interruption }))
     } catch (error) {
       // With `--linger 0`, messages may be lost, so ignore the failed handshake. This keeps the exit code
@@ -66,6 +66,15 @@ export async function sendAll(
 
     tally.add(message)
     if (++opened.sent.messages >= count) return
+  }
+}
+
+/** Sends without waiting. Returns false after a failure, too, so that `send` reports it. */
+export function trySend(socket: Writable, message: Buffer | Buffer[]): boolean {
+  try {
+    return socket.trySend(message)
+  } catch {
+    return false
   }
 }
 
@@ -94,7 +103,7 @@ export async function explainTimeout<T>({ peers }: OpenedSocket, call: Promise<T
   try {
     return await explainTimeoutWith(call, () => peers.reason)
   } catch (error) {
-    peers.throwIfRejected()
+    await peers.throwIfCauseOf(error)
     throw error
   }
 }

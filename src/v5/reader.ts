@@ -1,5 +1,6 @@
 import type { EventEmitter } from 'node:events'
 import { queueMicrotask } from '../common/timers.ts'
+import { hasLostPeers } from '../raw/threads/lost-peers.ts'
 import { type Internals, internals, type Socket } from '../sockets/base/socket.ts'
 import { isOutOfTurn } from '../sockets/io/inbox.ts'
 import { keepAbortListener } from '../sockets/io/waiting.ts'
@@ -69,7 +70,9 @@ export class Reader {
       () => this.#emitAll(signal),
       (error: unknown) => {
         if (signal.aborted || this.#socket.closed) return
-        this.#reading = null
+        // This error is reported only once, and the program may connect again
+        if (hasLostPeers(this.#parts.core.pointer)) this.#wait(signal)
+        else this.#reading = null
         this.#emitError(useBareMessage(error))
       },
     )

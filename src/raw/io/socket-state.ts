@@ -25,7 +25,8 @@ function bindFunctions(): { getsockopt: Callable; disconnect: Callable } {
   return { getsockopt, disconnect }
 }
 
-function readIntegerOption(socket: Pointer, option: number, bytes = 4n): number {
+/** Reads a non-negative option; -1 on failure. */
+export function readIntegerOption(socket: Pointer, option: number, bytes = 4n): number {
   getsockopt ??= bindFunctions().getsockopt
   sizeBuffer[0] = bytes
   return getsockopt(socket, option, valueBuffer, sizeBuffer) === 0 ? (valueBuffer[0] ?? 0) : -1

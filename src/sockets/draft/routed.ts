@@ -8,6 +8,8 @@ import { withWireLimit } from '../../guards/message-limit.ts'
 import { refuseConnect } from '../../guards/sockets.ts'
 import { C } from '../../raw/index.ts'
 import { noteEndpoint } from '../../raw/threads/attachments.ts'
+import { failWithoutPeers } from '../../raw/threads/lost-peers.ts'
+import { noteLingerEndpoint } from '../../raw/threads/socket-lingers.ts'
 import { internals, Socket } from '../base/socket.ts'
 import { channels } from '../io/diagnostics.ts'
 import type { SocketOptions } from '../mixins/constructor-options.ts'
@@ -109,7 +111,11 @@ export class Peer extends Socket {
     const routingId = withWireLimit(pointer, () => C.zmq_connect_peer(pointer, checked))
     if (routingId === 0) throw parts.core.publishError(failure('zmq_connect_peer', { address: checked }))
 
-    if (isOwnedSocket(parts.core.handle)) noteEndpoint(pointer, 'connect', checked)
+    if (isOwnedSocket(parts.core.handle)) {
+      noteEndpoint(pointer, 'connect', checked)
+      failWithoutPeers(pointer)
+    }
+    noteLingerEndpoint(pointer, 'connect', checked)
     parts.endpointCount++
     parts.core.servePending()
     if (channels.connect.hasSubscribers) parts.core.publish('connect', { address: checked })

@@ -14,6 +14,7 @@ import {
   zstr,
 } from '../../src/index.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
+import { isRefusal } from '../helpers/refusal.ts'
 
 /** Milliseconds to wait for a message that should pass, and for one that should not. */
 const DEADLINE_MS = 30_000
@@ -56,8 +57,7 @@ describe('zproxy, as in the self-test of CZMQ 4:', () => {
     try {
       zstr.send(faucet, 'Hello')
     } catch (error) {
-      // A client that was rejected has no connection to queue the message for
-      if ((error as { code?: string }).code === 'EAGAIN') return false
+      if (isRefusal(error)) return false
       throw error
     }
     return (

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { type Zproxy, type Zsock, zmq, zproxy, zsock, zstr } from '../../src/index.ts'
+import { isRefusal } from '../helpers/refusal.ts'
 
 describe('zproxy', () => {
   let proxy: Zproxy
@@ -149,8 +150,7 @@ describe('zproxy', () => {
     try {
       zstr.send(stranger, 'open')
     } catch (error) {
-      // A client that was rejected has no connection to queue the message for
-      if ((error as { code?: string }).code !== 'EAGAIN') throw error
+      if (!isRefusal(error)) throw error
     }
     const client = zmq.curveKeypair()
     const faucet = use(zsock.new(zmq.PUSH))

@@ -9,15 +9,18 @@ const SMOOTHING_FACTOR = 0.3
 /** Counts a map's finished items, and reports progress at most ten times a second. */
 export class ProgressMeter {
   readonly #report: ((progress: Progress) => void) | undefined
-  readonly #total: number | undefined
+  readonly #source: { readonly total: number | undefined }
   #done = 0
   #failed = 0
   #perSecond: number | null = null
   #lastReport = { time: performance.now(), count: 0 }
 
-  constructor(report: ((progress: Progress) => void) | undefined, total: number | undefined) {
+  constructor(
+    report: ((progress: Progress) => void) | undefined,
+    source: { readonly total: number | undefined },
+  ) {
     this.#report = report
-    this.#total = total
+    this.#source = source
   }
 
   add(failed: boolean): void {
@@ -40,6 +43,7 @@ export class ProgressMeter {
       this.#perSecond === null ? latest : this.#perSecond + (latest - this.#perSecond) * SMOOTHING_FACTOR
     this.#lastReport = { time, count }
     const progress: Progress = { done: this.#done, failed: this.#failed, perSecond: this.#perSecond }
-    invokeCallback(this.#report, this.#total === undefined ? progress : { ...progress, total: this.#total })
+    const { total } = this.#source
+    invokeCallback(this.#report, total === undefined ? progress : { ...progress, total })
   }
 }

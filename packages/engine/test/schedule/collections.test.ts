@@ -1,4 +1,5 @@
 import { deepEqual, equal } from 'node:assert/strict'
+import type { Progress } from '../../src/index.ts'
 import { collect, range } from '../items.ts'
 import { describeEngines } from '../started.ts'
 
@@ -47,6 +48,14 @@ describeEngines('a map over a collection', { count: 2 }, (engines) => {
     list.length = 0
     await results.toArray()
     equal(total, 3)
+  })
+
+  it('counts appended items in its total', async () => {
+    const list = [1]
+    let last: number[] = []
+    const progress = ({ done, total = 0 }: Progress) => (last = [done, total])
+    for await (const links of engines().map(getLinks, list, { progress })) list.push(...links)
+    deepEqual(last, [15, 15])
   })
 
   it('sees every change through an iterator', async () => {

@@ -14,7 +14,7 @@ export interface EngineOptions {
   threads?: number | undefined
   /** Whether the engine reports its memory use before each reply. */
   watchesMemory?: true | undefined
-  /** How many microseconds the engine polls for a message before it sleeps. Early builds of 0.1.0 ignore it. */
+  /** How many microseconds the engine polls for a message before it sleeps. */
   spin?: number | undefined
   /** Whether the new process replaces an earlier process that is still finishing its streams or tasks. */
   isSuccessor?: true | undefined

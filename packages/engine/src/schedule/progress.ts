@@ -1,5 +1,6 @@
 import { invokeCallback } from './callbacks.ts'
 import type { Progress } from './options.ts'
+import type { ItemSource } from './source.ts'
 
 /** The minimum interval between progress reports. */
 const REPORT_INTERVAL_MS = 100
@@ -9,16 +10,13 @@ const SMOOTHING_FACTOR = 0.3
 /** Counts a map's finished items, and reports progress at most ten times a second. */
 export class ProgressMeter {
   readonly #report: ((progress: Progress) => void) | undefined
-  readonly #source: { readonly total: number | undefined }
+  readonly #source: ItemSource
   #done = 0
   #failed = 0
   #perSecond: number | null = null
   #lastReport = { time: performance.now(), count: 0 }
 
-  constructor(
-    report: ((progress: Progress) => void) | undefined,
-    source: { readonly total: number | undefined },
-  ) {
+  constructor(report: ((progress: Progress) => void) | undefined, source: ItemSource) {
     this.#report = report
     this.#source = source
   }

@@ -74,7 +74,7 @@ export function getsockopt(socket: AnySocket, option: number, ...extra: unknown[
  * @throws {@link CzmqError} with one of these codes:
  *   - `EINVAL` if the option or the value is invalid
  *   - `ERR_CZMQ_SOCKET_TYPE` if the option does not apply to this socket type
- *   - `EBUSY` if a high-water mark is set after binding or connecting (system-installed libzmq only)
+ *   - `EBUSY` if the option must be set before binding or connecting
  *   - `ETERM` if the context was terminated
  */
 export function setsockopt(socket: AnySocket, option: number, value: Uint8Array | string): void

@@ -3,8 +3,8 @@ import { noteStarted } from '../guards/context-start.ts'
 import { failure } from '../guards/failure.ts'
 import { forgetPeersOf } from '../guards/named-peers.ts'
 import { forgetRequestOptions } from '../guards/relaxed-requests.ts'
-import { filteredSockets } from '../guards/tcp-only-options.ts'
 import { refuseScheduling } from '../guards/thread-scheduling.ts'
+import { forgetOptionsOf } from '../guards/unreadable-options.ts'
 import { adopt, pointerOf } from '../handles/handle.ts'
 import { globalContext, isGlobalZctx, type Zsocket, zsocketKind } from '../handles/socket-kinds.ts'
 import { canStart, contextOf } from '../raw/compat/zctx-state.ts'
@@ -31,7 +31,7 @@ export function createSocket(context: Zctx, type: number): Zsocket {
   setSubscriptionDefaults(pointer, type)
   forgetPeersOf(pointer)
   forgetRequestOptions(pointer)
-  filteredSockets.delete(pointer)
+  forgetOptionsOf(pointer)
   return adopt(zsocketKind, pointer, context)
 }
 

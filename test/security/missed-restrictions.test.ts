@@ -11,15 +11,11 @@ import {
   Reply,
   Stream,
   zauth,
-  zcert,
   zctx,
   zgossip,
   zmq,
-  zproxy,
-  zsock,
   zsocket,
 } from '../../src/index.ts'
-import * as v5 from '../../src/v5-compat.ts'
 import { describePatched } from '../helpers/patched.ts'
 import { ada, assertGreeted, greet, guest, Scene, service, statusAt } from './scene.ts'
 
@@ -55,87 +51,6 @@ describe('a restriction that does not reach a socket', () => {
     assert.match(message, pattern)
     assert.deepEqual(others, [])
   }
-
-  describe('because it is set too late', () => {
-    const setters: Record<string, (socket: zsock.Zsock) => void> = {
-      'zcert.apply': (socket) => {
-        using certificate = zcert.new()
-        zcert.apply(certificate, socket)
-      },
-      setCurveServer: (socket) => zsock.setCurveServer(socket, true),
-      setCurveServerkey: (socket) => zsock.setCurveServerkey(socket, service.publicKey),
-      setPlainServer: (socket) => zsock.setPlainServer(socket, true),
-      setPlainUsername: (socket) => zsock.setPlainUsername(socket, 'ada'),
-      'zmq.setsockopt': (socket) =>
-        zmq.setsockopt(socket, zmq.CURVE_SERVER, new Uint8Array(Int32Array.of(1).buffer)),
-    }
-    for (const [name, set] of Object.entries(setters))
-      for (const action of ['bind', 'connect'] as const)
-        it(`warns once of ${name} after ${action}`, () => {
-          using socket = zsock.new(zmq.PUSH)
-          zsock[action](socket, action === 'bind' ? ANY : scene.pull().bindSync(ANY))
-          set(socket)
-          set(socket)
-          assertWarnedOnce(
-            zsock.lastEndpoint(socket),
-            new RegExp(`stays unencrypted.*any peer.*${action} last`),
-          )
-        })
-
-    it('warns with the classes, and leaves the endpoint open', async () => {
-      const server = scene.pull()
-      const address = server.bindSync(ANY)
-      Object.assign(server, CURVE)
-      assertWarnedOnce(address, /stays unencrypted/)
-      greet(scene.push(), address)
-      await assertGreeted(server)
-    })
-
-    it('warns with v5-compat', async () => {
-      const socket = v5.socket('pull').bindSync(ANY)
-      const address = String(socket.last_endpoint)
-      socket.setsockopt('curve_server', 1).close()
-      assertWarnedOnce(address, /stays unencrypted/)
-      await scene.warning(/will not take effect/)
-    })
-
-    it('warns with zproxy', () => {
-      using proxy = zproxy.new()
-      zproxy.frontend(proxy, zmq.PULL, ANY)
-      for (const side of ['backend', 'frontend'] as const)
-        zproxy.curve(proxy, side, service.publicKey, SECRET_KEY)
-      assertWarnedOnce(ANY, /stays unencrypted/)
-    })
-
-    const lateOptions = [
-      [{ plainServer: true }, CURVE, /stays unencrypted, and accepts PLAIN peers/],
-      [{ curveSecretKey: SECRET_KEY }, CURVE, /accepts no client/],
-      [{}, { zapDomain: 'admin' }, /any peer without asking the authenticator/],
-      [CURVE, { zapDomain: 'admin' }, /the setting for all domains/],
-    ] as const
-    for (const [early, late, pattern] of lateOptions)
-      it(`warns of ${Object.keys(late)} after a bind with [${Object.keys(early)}]`, async () => {
-        new Authenticator({ context: scene.context, allow: '192.0.2.1', curve: [ada], domain: 'admin' })
-        const server = scene.pull(early)
-        const address = server.bindSync(ANY)
-        Object.assign(server, late)
-        await scene.messages()
-        assertWarnedOnce(address, pattern)
-      })
-
-    it('is quiet for inproc, for endpoints that have ended, and for a new key', () => {
-      using socket = zsock.newPush('@inproc://late-mechanism')
-      zsock.unbind(socket, `tcp://127.0.0.1:${zsock.bind(socket, ANY)}`)
-      const address = scene.pull().bindSync(ANY)
-      zsock.connect(socket, address)
-      zsock.disconnect(socket, address)
-      zsock.setCurveServer(socket, true)
-      zsock.setCurveSecretkey(socket, SECRET_KEY)
-      zsock.bind(socket, ANY)
-      zsock.setCurveSecretkey(socket, guest.secretKey ?? '')
-      assert.deepEqual(warnings(), [])
-    })
-  })
 
   describe('because there is no handshake', () => {
     const restrictions: Record<string, (socket: Stream) => unknown> = {

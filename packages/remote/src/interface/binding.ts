@@ -58,10 +58,7 @@ function checkNames(member: Member, args: readonly Argument[], values: NamedArgu
   const missing = args.find(
     (each, index) => isRequired(member, each, index) && !Object.hasOwn(values, each.name),
   )
-  if (!missing) return
-  // TypeScript compiles `name?: type` to a plain parameter, so an optional argument may look required
-  const hint = member.strict ? '' : `; if it is optional, list it as '${missing.name}?' in the option args`
-  throw new BadRequest(`Method '${member.name}' requires argument '${missing.name}'${hint}`)
+  if (missing) throw new BadRequest(`Method '${member.name}' requires argument '${missing.name}'`)
 }
 
 /**

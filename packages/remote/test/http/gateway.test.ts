@@ -183,8 +183,7 @@ describe('the HTTP gateway', () => {
     await failure('call/com.foo.shopp/price', 404, { code: 3 })
     await failure('call/com.foo.shop/price', 400, {
       code: 4,
-      error:
-        "Method 'price' requires argument 'symbol'; if it is optional, list it as 'symbol?' in the option args",
+      error: "Method 'price' requires argument 'symbol'",
     })
     await failure('call/com.foo.shop/busy', 503, { code: 9 })
     await failure('call/com.foo.shop/user', 500, { code: 1404, error: '<b>no</b>', data: { why: 1 } })

@@ -170,7 +170,7 @@ describe('the arguments of a call', () => {
   it('are rejected if one is missing or invalid', async () => {
     for (const args of [[], {}])
       await assert.rejects(invoke(proxy, 'search', args), /requires argument 'query'/)
-    await assert.rejects(invoke(proxy, 'store', {}), /list it as 'bytes\?' in the option args/)
+    await assert.rejects(invoke(proxy, 'store', {}), /requires argument 'bytes'$/)
     await assert.rejects(invoke(proxy, 'words', ['a', 2]), /: \w+\.1: not a string/)
     for (const at of ['2030-02-30', '2030-01-01T10:00:00', '1', 0])
       await assert.rejects(invoke(proxy, 'book', [at, 1]), /: at: not a date/)

@@ -9,7 +9,7 @@ import { connectToInstance, messageOf, type ProbeResult, Prober } from '../probe
 import { sumCounts } from './counts.ts'
 import { type OfferedTable, parseTables, truncate } from './offered-tables.ts'
 import { Outage } from './outage.ts'
-import { Series } from './series.ts'
+import { Series, type SeriesStatus } from './series.ts'
 import { TopErrorTracker } from './top-error.ts'
 import type { DownSince, State } from './views.ts'
 
@@ -19,6 +19,17 @@ const MIN_TABLES_INTERVAL_MS = 2000
  * The polling interval for tables is this times their number of rows, so large ones are polled less often.
  */
 const INTERVAL_PER_ROW_MS = 1
+
+/** What the views read of an instance. */
+export interface InstanceStatus
+  extends Readonly<
+    Pick<Instance, 'record' | 'state' | 'note' | 'down' | 'cause' | 'methods' | 'tables' | 'tablesProblem'>
+  > {
+  readonly series: SeriesStatus
+  seriesOf(method: MethodMetrics): SeriesStatus
+  requestPollWithin(time: number): void
+  detailedUntil: number
+}
 
 /** The state, metrics and tables of one monitored instance. */
 export class Instance {
@@ -64,7 +75,10 @@ export class Instance {
 
   /** Applies a changed or newly registered record. */
   update(record: NameRecord): void {
-    if (record.boot !== this.#record.boot || this.unregisteredAt !== null) this.pause()
+    if (record.boot !== this.#record.boot || this.unregisteredAt !== null) {
+      this.pause()
+      this.#outage.record(null, 0)
+    }
     if (record.boot !== this.#record.boot) {
       for (const each of this.#allSeries()) each.restart(performance.now())
       this.#topError.restart()
@@ -83,7 +97,7 @@ export class Instance {
   pause(): void {
     this.#interrupt()
     this.#lastProbe = null
-    this.#outage.record(null, 0)
+    this.#outage.pause()
   }
 
   /** Marks the instance as removed from the nameserver. */
@@ -174,6 +188,19 @@ export class Instance {
     return this.#methodSeries.get(methodKeyOf(method)) ?? new Series()
   }
 
+  /** Returns a copy that later polls do not change. */
+  freeze(): InstanceStatus {
+    const { record, state, note, down, cause, methods, tables, tablesProblem } = this
+    const methodSeries = new Map([...this.#methodSeries].map(([key, series]) => [key, series.freeze()]))
+    return {
+      ...{ record, state, note, down, cause, methods, tables, tablesProblem },
+      series: this.series.freeze(),
+      seriesOf: (method) => methodSeries.get(methodKeyOf(method)) ?? new Series(),
+      requestPollWithin: () => undefined,
+      detailedUntil: 0,
+    }
+  }
+
   async #pollTables(context: Context): Promise<void> {
     const name = this.#record.data?.[TABLES]
     if (typeof name !== 'string' || !this.#record.interfaces.includes(name) || !this.#exposure.has(name)) {
@@ -199,14 +226,14 @@ export class Instance {
   get state(): State {
     const up = this.#lastProbe?.up
     if (up === false) return 'down'
-    if (this.unregisteredAt !== null) return 'gone'
+    if (this.unregisteredAt !== null) return this.#outage.since ? 'down' : 'gone'
     if (up !== true) return up === null ? 'unknown' : 'checking'
     if ((this.series.figures?.errors ?? 0) >= FAILING_RATIO) return 'failing'
     return this.tablesProblem !== null || this.tables.some(({ problems }) => problems > 0) ? 'warning' : 'up'
   }
 
   get down(): DownSince | null {
-    return this.#outage.since
+    return this.state === 'down' ? this.#outage.since : null
   }
 
   /** The class and code of the most frequent error while the instance is failing; otherwise empty. */

@@ -24,7 +24,8 @@ export class NameserverRows {
   get rows(): NameserverRow[] {
     return this.#context.nameservers.toSorted().map((address) => {
       const { status = CHECKING, outage } = this.#byAddress.get(address) ?? {}
-      return { address: splitKey(address).endpoint, ...status, down: outage?.since ?? null }
+      const down = status.state === 'down' ? (outage?.since ?? null) : null
+      return { address: splitKey(address).endpoint, ...status, down }
     })
   }
 
@@ -49,7 +50,9 @@ export class NameserverRows {
 
   /** Resets the state of every nameserver to `checking`. Called when polling stops. */
   pause(): void {
-    this.#byAddress = new Map()
+    const entries = [...this.#byAddress]
+    for (const [, { outage }] of entries) outage.pause()
+    this.#byAddress = new Map(entries.map(([address, { outage }]) => [address, { status: CHECKING, outage }]))
   }
 }
 

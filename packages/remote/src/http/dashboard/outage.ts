@@ -16,6 +16,11 @@ export class Outage {
     this.#wasUp = isUp === true
   }
 
+  /** Records that polling has stopped. An outage that still lasts when it resumes keeps its start. */
+  pause(): void {
+    this.#wasUp = false
+  }
+
   get since(): DownSince | null {
     return this.#start && { ...this.#start, seconds: Math.max(0, (Date.now() - this.#start.at) / 1000) }
   }

@@ -14,6 +14,9 @@ interface Reading {
 /** Like a {@link Point}, but the first element is a timestamp instead of an age. */
 type Sample = Point
 
+/** What the views read of a series. */
+export type SeriesStatus = Pick<Series, 'figures' | 'history'>
+
 /**
  * Computes rates, error shares and chart points from successive readings of call counters. Times are values
  * of `performance.now()`.
@@ -24,7 +27,7 @@ export class Series {
   #lastCounts: Counts | undefined
   /** The end time and counts of the most recent window in which there were calls. */
   #lastActiveWindow: Reading | undefined
-  readonly #samples: Sample[] = []
+  #samples: Sample[] = []
   #figures: Figures | null = null
 
   /** Null until there is a reading, and after an interruption. */
@@ -92,6 +95,14 @@ export class Series {
   #record(sample: Sample): void {
     this.#samples.push(sample)
     while ((this.#samples[0] ?? sample)[0] < sample[0] - HISTORY_MS) this.#samples.shift()
+  }
+
+  /** Returns a copy whose figures stay as they are, and whose points do not age. */
+  freeze(): SeriesStatus {
+    const now = performance.now()
+    const copy = new Series()
+    copy.#samples = [...this.#samples]
+    return { figures: this.#figures, history: (_, maxPoints) => copy.history(now, maxPoints) }
   }
 
   /** Returns the last five minutes, oldest first, downsampled to about `maxPoints`. */

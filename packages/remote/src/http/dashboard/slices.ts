@@ -1,14 +1,21 @@
 // The gateway filters long lists and sends one page of them, so that the browser's work does not grow with
 // their length.
 
-import type { Slice } from './views.ts'
+import { type Slice, STATES, type State } from './views.ts'
 
 const PAGE_SIZE = 50
 
-/** Returns a predicate that tests whether a lower-case string contains every word of the query's `filter`. */
-export function createFilter(query: URLSearchParams): (text: string) => boolean {
+/**
+ * Returns a predicate that tests whether a row's lower-case text contains every word of the query's `filter`. If the
+ * row has a state, a word such as "up" matches only that state, and not a name such as "backup".
+ */
+export function createFilter(query: URLSearchParams): (text: string, state?: State) => boolean {
   const words = (query.get('filter') ?? '').toLowerCase().split(/\s+/)
-  return (text) => words.every((each) => text.includes(each))
+  const isState = (word: string): boolean => STATES.some((each) => each === word)
+  return (text, state) =>
+    words.every((each) =>
+      state && isState(each) ? each === state : text.includes(each) || state?.startsWith(each),
+    )
 }
 
 /** Returns the page that contains the query's `offset`, or the last page if the list has shrunk. */

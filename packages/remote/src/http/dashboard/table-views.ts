@@ -1,10 +1,10 @@
 // Joins the tables that instances offer under the same title.
 
-import type { Instance } from './instance.ts'
+import type { InstanceStatus } from './instance.ts'
 import { compareNames, createFilter, paginate } from './slices.ts'
 import type { Column, Summary, TableView } from './views.ts'
 
-export function listTableTitles(instances: readonly Instance[]): Summary['tables'] {
+export function listTableTitles(instances: readonly InstanceStatus[]): Summary['tables'] {
   const problems = new Map<string, number>()
   for (const { tables, tablesProblem } of instances)
     for (const each of tables)
@@ -19,7 +19,7 @@ export function listTableTitles(instances: readonly Instance[]): Summary['tables
  * table.
  */
 export function buildTableView(
-  instances: readonly Instance[],
+  instances: readonly InstanceStatus[],
   title: string,
   query: URLSearchParams,
 ): TableView | null {

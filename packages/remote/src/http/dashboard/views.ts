@@ -170,4 +170,6 @@ export interface Views {
 export interface Reply<Name extends keyof Views> {
   summary: Summary
   view: Views[Name]
+  /** The id of the kept state that the reply shows, if the page is paused. */
+  snapshot?: string
 }

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto'
 import { setTimeout } from 'node:timers/promises'
 import { gzipSync } from 'node:zlib'
-import { BadRequest, Busy, Daemon, type DaemonOptions } from '@czmq/remote'
+import { BadRequest, Busy, Daemon, type DaemonOptions, type Schema } from '@czmq/remote'
 
 const PRICES = new Map([
   ['ZMQ', 42],
@@ -50,6 +50,16 @@ export const payments = (failures: number) => ({
   },
 })
 
+// Usually a Standard Schema library creates this object: zod, valibot or arktype
+const positive: Schema<number> = {
+  '~standard': {
+    version: 1,
+    vendor: 'by hand',
+    validate: (value) =>
+      Number(value) > 0 ? { value: Number(value) } : { issues: [{ message: 'must be a positive number' }] },
+  },
+}
+
 const files = {
   compress: (bytes: Uint8Array) => gzipSync(bytes),
   digest: (bytes: Uint8Array) => createHash('sha256').update(bytes).digest('hex'),
@@ -80,7 +90,9 @@ export async function startServices(nameserver: string): Promise<AsyncDisposable
         quotes: { doc: 'An endless stream of prices.' },
       },
     })
-    other.provide('com.shop.payments', payments(index * 0.6))
+    other.provide('com.shop.payments', payments(index * 0.6), {
+      methods: { charge: { schema: { args: [null, positive] } } },
+    })
   }
   const storage = await start('/shop/files/1', ['eu-west'], { metrics: false })
   const upload = { attachments: ['bytes', null] } as const

@@ -28,6 +28,14 @@ export async function waitForText(
     .catch(async () => assert.fail(`${selector} has no ${pattern}: ${await textsOf(page, 'main')}`))
 }
 
+/** Whether the first element that matches a selector lies inside the window. */
+export async function isInView(page: Page, selector: string): Promise<boolean> {
+  return (await page.evaluate(`{
+    const { top, bottom, left, right } = document.querySelector(${JSON.stringify(selector)}).getBoundingClientRect()
+    top >= 0 && left >= 0 && bottom <= innerHeight && right <= innerWidth
+  }`)) as boolean
+}
+
 /** Checks the current view with axe-core: in light on a desktop, and in dark on a phone, which it must fit. */
 export async function checkAccessible(page: Page): Promise<void> {
   if (await page.evaluate('typeof axe === "undefined"')) await page.evaluate(readFileSync(AXE, 'utf8'))

@@ -44,8 +44,14 @@ export function setKey(value: string): void {
   tryOrNull(() => sessionStorage.setItem(KEY_ITEM, value))
 }
 
-export function keyHeaders(): Record<string, string> {
-  return hasKey() ? { 'x-czmq-key': key } : {}
+/** Sends a request with the gateway's key. A header that HTTP cannot carry, such as a mistyped token, is refused here. */
+export async function request(
+  path: string,
+  init: RequestInit & { headers: Record<string, string> },
+): Promise<Response> {
+  if (Object.values(init.headers).some((each) => /[^ -~\xa0-\xff]/.test(each)))
+    throw new ApiError(400, 'A token can contain only Latin-1 characters.')
+  return fetch(urlOf(path), { ...init, headers: { ...(hasKey() && { 'x-czmq-key': key }), ...init.headers } })
 }
 
 /** @throws {@link ApiError} (rejects with), and the errors of `fetch`. */
@@ -54,7 +60,7 @@ export async function getJson<Result>(
   signal: AbortSignal,
   headers: Record<string, string> = {},
 ): Promise<Result> {
-  const response = await fetch(urlOf(path), { headers: { ...keyHeaders(), ...headers }, signal })
+  const response = await request(path, { headers, signal })
   if (response.ok) return (await response.json()) as Result
   const failure = (await response.json().catch(() => null)) as { error?: unknown } | null
   throw new ApiError(response.status, String(failure?.error ?? `Status ${response.status}`))

@@ -35,9 +35,14 @@ export function formatDuration(seconds: number): string {
   return seconds < 7200 ? `${formatDecimal(seconds / 60)} min` : `${formatDecimal(seconds / 3600)} h`
 }
 
+/** Formats a value of `Date.now()`. The date is left out for the last twelve hours. */
+export function formatTime(at: number): string {
+  const dateStyle = Date.now() - at < 12 * 3_600_000 ? undefined : 'medium'
+  return new Date(at).toLocaleString('en-GB', { dateStyle, timeStyle: 'medium' })
+}
+
 export function formatOutage({ at, seconds, isExact }: DownSince): string {
-  const date = seconds < 12 * 3600 ? undefined : 'medium'
-  const time = new Date(at).toLocaleString('en-GB', { dateStyle: date, timeStyle: 'medium' })
+  const time = formatTime(at)
   const span =
     seconds < 120
       ? `${formatCount(seconds)} s`

@@ -1,66 +1,66 @@
 import { useEffect, useState } from 'preact/hooks'
-import type { Reply, Views } from '../src/http/dashboard/views.ts'
 import { ApiError, getJson, toError } from './api.ts'
-import { type Route, searchOf } from './route.ts'
 
-/** The normal polling interval, and the shorter one while instances are still being checked. */
-const [POLL_INTERVAL_MS, FAST_POLL_INTERVAL_MS] = [1000, 300]
 /** The gateway is considered offline if it does not respond within this time. */
 const REQUEST_TIMEOUT_MS = 8000
-const PATHS = { overview: 'instances', instance: 'instance', table: 'table', calls: 'summary' } as const
+/** The delay before a failed request is repeated, if it would not be repeated otherwise. */
+const RETRY_DELAY_MS = 1000
 
-/** The latest successful reply, and the error if a later request has failed. */
-export interface PollResult {
-  /** The subject of the reply; see {@link subjectOf}. */
+/** What to request, and how often. */
+export interface Poll<Value> {
+  /** Null to request nothing. */
+  readonly path: string | null
+  /** What the value describes. While only the path or the headers change, the previous value stays. */
   readonly subject: string
-  readonly reply: Reply<keyof Views> | null
+  readonly headers?: Record<string, string>
+  /** Returns the delay before the next request. Without it, one successful request is enough. */
+  readonly interval?: ((value: Value | null) => number) | undefined
+  /** Polling restarts when this number changes. */
+  readonly attempt?: number
+}
+
+/** The latest value for the subject, and the error if a later request has failed. */
+export interface Polled<Value> {
+  readonly value: Value | null
   readonly error: Error | null
+  /** The latest value for any subject, and the `Date.now()` of its arrival. */
+  readonly latest: { readonly subject: string; readonly value: Value; readonly at: number } | null
 }
 
-/** Returns a key for the subject of a view, which ignores its filter, order and page. */
-export function subjectOf({ view, query }: Route): string {
-  return `${view} ${query.name ?? query.title ?? ''}`
-}
+/** Polls the gateway. Polling pauses while the tab is hidden, so that the gateway can stop polling the services. */
+export function usePolling<Value>({ path, subject, headers, interval, attempt }: Poll<Value>): Polled<Value> {
+  const [latest, setLatest] = useState<Polled<Value>['latest']>(null)
+  const [failure, setFailure] = useState<{ subject: string; error: Error } | null>(null)
 
-/**
- * Polls the gateway for a view. Polling pauses while the tab is hidden, so that the gateway can stop polling
- * the services.
- *
- * @param options - Without `isLive`, only one request is sent. Polling restarts when `attempt` changes.
- */
-export function usePolling(
-  route: Route,
-  { isLive, attempt }: { isLive: boolean; attempt: number },
-): PollResult {
-  const [polled, setPolled] = useState<PollResult>({ subject: '', reply: null, error: null })
-  const path = `dashboard/${PATHS[route.view]}?${route.view === 'calls' ? '' : searchOf(route.query)}`
-  const subject = subjectOf(route)
   useEffect(() => {
+    if (path === null) return undefined
     const stopped = new AbortController()
-    const { signal } = stopped
     const poll = async (): Promise<void> => {
-      do {
-        const reply = await request(path, signal)
-        if (signal.aborted) return
-        setPolled((before) =>
-          reply instanceof Error ? { ...before, error: reply } : { subject, reply, error: null },
-        )
-        if (reply instanceof ApiError && reply.status === 401) return
-        const isChecking = !(reply instanceof Error) && reply.summary.states.checking > 0
-        await waitForNextPoll(isChecking ? FAST_POLL_INTERVAL_MS : POLL_INTERVAL_MS)
-      } while (isLive && !signal.aborted)
+      while (!stopped.signal.aborted) {
+        const signal = AbortSignal.any([stopped.signal, AbortSignal.timeout(REQUEST_TIMEOUT_MS)])
+        const value = await getJson<Value>(path, signal, headers).catch(toError)
+        if (stopped.signal.aborted) return
+        const hasFailed = value instanceof Error
+        setFailure(hasFailed ? { subject, error: value } : null)
+        if (!hasFailed) setLatest({ subject, value, at: Date.now() })
+
+        if (hasFailed ? needsKey(value) : !interval) return
+        await waitForNextPoll(interval?.(hasFailed ? null : value) ?? RETRY_DELAY_MS)
+      }
     }
     void poll()
     return () => stopped.abort()
-  }, [path, subject, isLive, attempt])
-  return polled
+  }, [path, subject, JSON.stringify(headers), interval, attempt])
+
+  // If the gateway does not respond, that holds for every subject
+  const isRelevant = failure?.subject === subject || !(failure?.error instanceof ApiError)
+  const value = latest?.subject === subject ? latest.value : null
+  return { value, error: (isRelevant && failure?.error) || null, latest }
 }
 
-function request(path: string, signal: AbortSignal): Promise<Reply<keyof Views> | Error> {
-  return getJson<Reply<keyof Views>>(
-    path,
-    AbortSignal.any([signal, AbortSignal.timeout(REQUEST_TIMEOUT_MS)]),
-  ).catch(toError)
+/** Whether the gateway has refused a request because its key is missing or wrong. */
+export function needsKey(error: Error | null): error is ApiError {
+  return error instanceof ApiError && error.status === 401
 }
 
 async function waitForNextPoll(delay: number): Promise<void> {

@@ -22,6 +22,11 @@ export function hrefOf(view: Route['view'], query: Query = {}): string {
   return `#/${view === 'overview' ? '' : view}${search && `?${search}`}`
 }
 
+/** Returns a key for the subject of a view, which ignores its filter, order and page. */
+export function subjectOf({ view, query }: Route): string {
+  return `${view} ${query.name ?? query.title ?? ''}`
+}
+
 function currentRoute(): Route {
   const [, path, search] = /^#\/([^?]*)\??(.*)$/s.exec(location.hash) ?? []
   const view = VIEWS.find((each) => each === path) ?? 'overview'

@@ -2,6 +2,7 @@ import type { VNode } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { MethodDescription } from '../../src/interface/introspection.ts'
 import { Text } from '../components/text.tsx'
+import { useDraft } from '../drafts.ts'
 import { Curl } from './curl.tsx'
 import { Fields } from './fields.tsx'
 import { type Outcome, performCall } from './outcome.ts'
@@ -11,6 +12,14 @@ import { Result } from './result.tsx'
 const MODES = ['Fields', 'JSON', 'File'] as const
 type Mode = (typeof MODES)[number]
 
+/** What the user has entered for a method. */
+interface Draft {
+  readonly mode: Mode
+  readonly values: ReadonlyMap<string, string>
+  readonly json: string
+  readonly file: File | null
+}
+
 interface CallFormProps {
   callee: Callee
   name: string
@@ -19,13 +28,16 @@ interface CallFormProps {
 }
 
 export function CallForm({ callee, name, method }: CallFormProps): VNode {
-  const [mode, setMode] = useState<Mode>(method?.attachments?.incoming ? 'File' : 'Fields')
-  const [values, setValues] = useState<ReadonlyMap<string, string>>(new Map())
-  const [json, setJson] = useState('')
-  const [file, setFile] = useState<File | null>(null)
+  const [{ mode, values, json, file }, change] = useDraft<Draft>(JSON.stringify([callee.interface, name]), {
+    mode: method?.attachments?.incoming ? 'File' : 'Fields',
+    values: new Map(),
+    json: '',
+    file: null,
+  })
   const { outcome, start, stop } = useCall()
   const fields = new URLSearchParams([...values].filter(([, value]) => value !== ''))
   const call: Call = { ...callee, method: name, body: { Fields: fields, JSON: json, File: file }[mode] }
+  const isRunning = outcome?.phase === 'waiting' || outcome?.phase === 'streaming'
   const submit = (event: Event): void => {
     event.preventDefault()
     start(call)
@@ -51,7 +63,7 @@ export function CallForm({ callee, name, method }: CallFormProps): VNode {
                   name="mode"
                   value={each}
                   checked={each === mode}
-                  onChange={() => setMode(each)}
+                  onChange={() => change({ mode: each })}
                 />{' '}
                 {each}
               </label>
@@ -62,7 +74,8 @@ export function CallForm({ callee, name, method }: CallFormProps): VNode {
           <Fields
             method={method}
             values={values}
-            change={(each, value) => setValues((before) => new Map(before).set(each, value))}
+            change={(each, value) => change({ values: new Map(values).set(each, value) })}
+            issues={String(outcome?.body) === String(fields) ? (outcome?.failure?.issues ?? []) : []}
           />
         )}
         {mode === 'JSON' && (
@@ -72,7 +85,7 @@ export function CallForm({ callee, name, method }: CallFormProps): VNode {
               rows={5}
               spellcheck={false}
               value={json}
-              onInput={({ currentTarget }) => setJson(currentTarget.value)}
+              onInput={({ currentTarget }) => change({ json: currentTarget.value })}
             />
           </label>
         )}
@@ -80,19 +93,16 @@ export function CallForm({ callee, name, method }: CallFormProps): VNode {
           The file's content is sent as the only argument
           <input
             type="file"
+            ref={(input) => showFile(input, file)}
             required={mode === 'File'}
-            onChange={({ currentTarget }) => setFile(currentTarget.files?.[0] ?? null)}
+            onChange={({ currentTarget }) => change({ file: currentTarget.files?.[0] ?? null })}
           />
         </label>
         <div class="actions">
-          <button type="submit" class="primary">
+          <button type="submit" class="primary" aria-disabled={isRunning}>
             {method ? 'Call' : 'Read'}
           </button>
-          <button
-            type="button"
-            disabled={outcome?.phase !== 'waiting' && outcome?.phase !== 'streaming'}
-            onClick={stop}
-          >
+          <button type="button" aria-disabled={!isRunning} onClick={stop}>
             Stop
           </button>
         </div>
@@ -103,23 +113,30 @@ export function CallForm({ callee, name, method }: CallFormProps): VNode {
   )
 }
 
+/** Puts a file that was chosen earlier into a new input. */
+function showFile(input: HTMLInputElement | null, file: File | null): void {
+  if (!input || !file || input.files?.length) return
+  const transfer = new DataTransfer()
+  transfer.items.add(file)
+  input.files = transfer.files
+}
+
 function kindOf(method: MethodDescription | undefined): string {
   if (!method) return 'attribute'
   return method.oneway ? 'one-way' : method.idempotent ? 'idempotent' : 'method'
 }
 
-/** Runs one call at a time. A call is aborted when the next one starts, or when the form is unmounted. */
+/** Runs one call at a time. A call is aborted when its form is unmounted. */
 function useCall(): { outcome: Outcome | null; start(call: Call): void; stop(): void } {
   const [outcome, setOutcome] = useState<Outcome | null>(null)
   const running = useRef<AbortController>(null)
   const stop = (): void => running.current?.abort()
   useEffect(() => stop, [])
   const start = (call: Call): void => {
-    stop()
-    const own = new AbortController()
-    running.current = own
-    void performCall(call, own.signal, (changed) => {
-      if (running.current === own) setOutcome(changed)
+    if (running.current) return
+    running.current = new AbortController()
+    void performCall(call, running.current.signal, setOutcome).then(() => {
+      running.current = null
     })
   }
   return { outcome, start, stop }

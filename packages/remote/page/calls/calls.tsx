@@ -1,30 +1,52 @@
 import type { VNode } from 'preact'
-import { useEffect, useState } from 'preact/hooks'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { Introspection } from '../../src/interface/introspection.ts'
-import { getJson, toError } from '../api.ts'
+import { ApiError } from '../api.ts'
 import { Notice, Text } from '../components/text.tsx'
+import { useDraft } from '../drafts.ts'
 import { escapeControls } from '../format.ts'
+import { usePolling } from '../polling.ts'
 import { changeQuery, hrefOf, type Query } from '../route.ts'
 import { CallForm } from './call-form.tsx'
 import { type Callee, calleeHeaders, pathOf } from './request.ts'
 
-const RETRY_DELAY_MS = 5000
+const listInterval = (): number => 2000
+/** Each of these requests is a call of the service, so they are rarer. */
+const descriptionInterval = (): number => 5000
 
 export function Calls({ query }: { query: Query }): VNode {
-  const [token, setToken] = useState('')
-  const listed = useJson<{ interface: string; services: string[] }[]>('services', {})
-  const interfaces = listed instanceof Error ? [] : (listed ?? [])
-  const name = query.interface ?? interfaces[0]?.interface
+  const [typed, changeTyped] = useDraft('token', { token: '' })
+  // The service gets a token only once it is complete
+  const [token, setToken] = useState(typed.token)
+  const form = useRef<HTMLDivElement>(null)
+  const listed = usePolling<{ interface: string; services: string[] }[]>({
+    path: 'services',
+    subject: '',
+    interval: listInterval,
+  })
+  const interfaces = listed.value ?? []
+  const name = query.interface
   const callee: Callee = { interface: name ?? '', instance: query.instance ?? '', token }
-  const about = useJson<Introspection>(
-    name === undefined ? null : pathOf(name, '$meta'),
-    calleeHeaders(callee),
-  )
-  const failure = [listed, about].find((each) => each instanceof Error)
-  const known = about instanceof Error ? null : about
+  const about = usePolling<Introspection>({
+    path: name === undefined ? null : pathOf(name, '$meta'),
+    subject: JSON.stringify([name, callee.instance]),
+    headers: calleeHeaders(callee),
+    interval: descriptionInterval,
+  })
+
+  // The header reports a gateway that does not respond
+  const failure = [listed.error, about.error].find((each) => each instanceof ApiError)
+  const known = about.value
   const methods = new Map(Object.entries(known?.methods ?? {}))
   const members = [...methods.keys(), ...(known?.attributes ?? [])]
-  const member = query.method ?? members[0] ?? ''
+  const member = query.method ?? ''
+
+  // Put a default choice into the URL, so that it stays when the lists change
+  const defaults = { interface: name ?? interfaces[0]?.interface, method: query.method ?? members[0] }
+  useLayoutEffect(() => {
+    if (defaults.interface !== name || defaults.method !== query.method) changeQuery(defaults)
+  })
+
   return (
     <>
       <div class="title">
@@ -52,6 +74,8 @@ export function Calls({ query }: { query: Query }): VNode {
               type="password"
               name="token"
               autocomplete="off"
+              value={typed.token}
+              onInput={({ currentTarget }) => changeTyped({ token: currentTarget.value })}
               onChange={({ currentTarget }) => setToken(currentTarget.value)}
             />
           </label>
@@ -66,27 +90,42 @@ export function Calls({ query }: { query: Query }): VNode {
                 key={each}
                 href={hrefOf('calls', { ...query, interface: name, method: each })}
                 aria-current={each === member ? 'true' : undefined}
+                onClick={() => revealForm(form.current)}
               >
                 <Text>{each}</Text>
               </a>
             ))}
           </nav>
         </div>
-        <div class="stack">
+        <div class="stack" ref={form}>
           {failure && (
             <Notice>
               <Text>{failure.message}</Text>
             </Notice>
           )}
           {members.includes(member) ? (
-            <CallForm key={`${name} ${member}`} callee={callee} name={member} method={methods.get(member)} />
+            <CallForm
+              key={JSON.stringify([name, callee.instance, member])}
+              callee={callee}
+              name={member}
+              method={methods.get(member)}
+            />
           ) : (
-            !failure && <p class="card empty">{emptyText({ isListed: listed !== null, name, known })}</p>
+            !failure && (
+              <p class="card empty">{emptyText({ isListed: listed.value !== null, name, known })}</p>
+            )
           )}
         </div>
       </div>
     </>
   )
+}
+
+/** Scrolls to the form if it is below the list of methods, as in a narrow window. */
+function revealForm(form: HTMLElement | null): void {
+  const list = form?.previousElementSibling
+  if (form && list && form.getBoundingClientRect().top > list.getBoundingClientRect().top)
+    form.scrollIntoView()
 }
 
 function emptyText({
@@ -130,29 +169,4 @@ function Choice({ label, value, options, change }: ChoiceProps): VNode {
       </select>
     </label>
   )
-}
-
-/**
- * Fetches JSON, and returns null while loading. If only the headers change, the previous value stays, so that
- * a form keeps its input.
- */
-function useJson<Value>(path: string | null, headers: Record<string, string>): Value | Error | null {
-  const [loaded, setLoaded] = useState<{ path: string; value: Value | Error } | null>(null)
-  useEffect(() => {
-    if (path === null) return undefined
-    const unmounted = new AbortController()
-    let timer: ReturnType<typeof setTimeout> | undefined
-    const load = async (): Promise<void> => {
-      const value = await getJson<Value>(path, unmounted.signal, headers).catch(toError)
-      if (unmounted.signal.aborted) return
-      setLoaded({ path, value })
-      if (value instanceof Error) timer = setTimeout(() => void load(), RETRY_DELAY_MS)
-    }
-    void load()
-    return () => {
-      unmounted.abort()
-      clearTimeout(timer)
-    }
-  }, [path, JSON.stringify(headers)])
-  return loaded?.path === path ? loaded.value : null
 }

@@ -1,11 +1,14 @@
 // Performs a call, and reports its progress.
 
-import { toError } from '../api.ts'
+import { ApiError } from '../api.ts'
+import { createFailure, type Failure, parseFailure } from './failure.ts'
 import { type Call, send } from './request.ts'
 import { StreamTail } from './stream-tail.ts'
 
 export interface Outcome {
   readonly phase: 'waiting' | 'streaming' | 'done' | 'stopped' | 'failed'
+  /** The arguments that were sent. */
+  readonly body: Call['body']
   /** Absent until there is a response. */
   readonly status?: string
   readonly seconds: number
@@ -14,14 +17,15 @@ export interface Outcome {
   readonly items?: number
   /** The whole result, if it is bytes or too long to be shown. */
   readonly file?: Blob
-  /** The reason why the response is missing or incomplete. */
-  readonly error?: string
+  readonly failure?: Failure | null
 }
 
 /** Longer results are truncated for display. */
 const MAX_TEXT_LENGTH = 100_000
 /** The delay between reads of a stream. It keeps the page responsive, and throttles an endless stream. */
 const READ_DELAY_MS = 50
+/** The interval at which the duration of a running call is updated. */
+const CLOCK_INTERVAL_MS = 250
 
 type Report = (changes: Partial<Outcome>) => void
 
@@ -32,41 +36,62 @@ export async function performCall(
   changed: (outcome: Outcome) => void,
 ): Promise<void> {
   const begin = performance.now()
-  let outcome: Outcome = { phase: 'waiting', seconds: 0 }
+  let outcome: Outcome = { phase: 'waiting', body: call.body, seconds: 0 }
   const report: Report = (changes) => {
     outcome = { ...outcome, seconds: (performance.now() - begin) / 1000, ...changes }
     changed(outcome)
   }
   report({})
+
+  const clock = setInterval(() => report({}), CLOCK_INTERVAL_MS)
   try {
-    const response = await send(call, signal)
-    report({ status: `${response.status} ${response.statusText}`.trim() })
-    const type = response.headers.get('content-type') ?? ''
-    if (response.body && type.startsWith('application/x-ndjson')) await readStream(response.body, report)
-    else {
-      const file = await response.blob()
-      const seconds = (performance.now() - begin) / 1000
-      const content = type === 'application/octet-stream' ? { file } : await readContent(file)
-      report({ phase: response.ok ? 'done' : 'failed', seconds, ...content })
-    }
+    await readResponse(await send(call, signal), report)
   } catch (error) {
-    report(signal.aborted ? { phase: 'stopped' } : { phase: 'failed', error: toError(error).message })
+    report(
+      signal.aborted ? { phase: 'stopped' } : { phase: 'failed', failure: describeError(error, outcome) },
+    )
+  } finally {
+    clearInterval(clock)
   }
 }
 
+/** Replaces the browser's own message, such as "Failed to fetch". */
+function describeError(error: unknown, { status }: Outcome): Failure {
+  if (error instanceof ApiError) return createFailure(error.message)
+  return createFailure(
+    status === undefined
+      ? 'The gateway has not responded. The call may have been made.'
+      : 'The connection to the gateway was lost, so the result is incomplete.',
+  )
+}
+
+async function readResponse(response: Response, report: Report): Promise<void> {
+  report({ status: `${response.status} ${response.statusText}`.trim() })
+  const type = response.headers.get('content-type') ?? ''
+  if (response.body && type.startsWith('application/x-ndjson')) return readStream(response.body, report)
+
+  const file = await response.blob()
+  const content = type === 'application/octet-stream' ? { file } : await readContent(file)
+  if (response.ok) report({ phase: 'done', ...content })
+  else report({ phase: 'failed', failure: parseFailure(content.text ?? ''), ...content })
+}
+
 async function readStream(body: NonNullable<Response['body']>, report: Report): Promise<void> {
-  const [reader, decoder, tail] = [body.getReader(), new TextDecoder(), new StreamTail()]
+  const reader = body.getReader()
+  const decoder = new TextDecoder()
+  const tail = new StreamTail()
   report({ phase: 'streaming', items: 0 })
+
   for (let read = await reader.read(); !read.done; read = await reader.read()) {
     tail.add(decoder.decode(read.value, { stream: true }))
-    report({ items: tail.count - Number(tail.hasFailed), text: tail.lines.join('\n') })
+    report({ items: tail.count, text: tail.lines.join('\n') })
+    if (tail.failure !== null) {
+      report({ phase: 'failed', failure: parseFailure(tail.failure) ?? createFailure(tail.failure) })
+      return reader.cancel().catch(() => undefined)
+    }
     await new Promise((resolve) => setTimeout(resolve, READ_DELAY_MS))
   }
-  report(
-    tail.hasFailed
-      ? { phase: 'failed', error: 'The stream has failed; see its last line.' }
-      : { phase: 'done' },
-  )
+  report({ phase: 'done' })
 }
 
 async function readContent(file: Blob): Promise<Partial<Outcome>> {

@@ -1,6 +1,6 @@
 // Converts a call into a `fetch` request, or into a curl command for a POSIX shell.
 
-import { hasKey, keyHeaders, urlOf } from '../api.ts'
+import { hasKey, request, urlOf } from '../api.ts'
 
 /** The target of a call. An empty `instance` means any instance, and an empty `token` means no token. */
 export interface Callee {
@@ -41,8 +41,8 @@ function headersOf(call: Call): Record<string, string> {
 }
 
 export function send(call: Call, signal: AbortSignal): Promise<Response> {
-  const headers = { ...keyHeaders(), ...headersOf(call) }
-  return fetch(urlOf(pathOf(call.interface, call.method)), {
+  const headers = headersOf(call)
+  return request(pathOf(call.interface, call.method), {
     method: 'POST',
     headers,
     body: call.body,

@@ -15,7 +15,7 @@ const PHASES: Record<Outcome['phase'], [look: string, label: string]> = {
 }
 
 export function Result({ outcome, method }: { outcome: Outcome; method: string }): VNode {
-  const { phase, status, seconds, text, items, file, error } = outcome
+  const { phase, status, seconds, text, items, file, failure } = outcome
   const [look, label] = PHASES[phase]
   const output = useRef<HTMLPreElement>(null)
   useLayoutEffect(() => {
@@ -30,7 +30,7 @@ export function Result({ outcome, method }: { outcome: Outcome; method: string }
           {label}
         </span>
         {status && <span class="status">{status}</span>}
-        {phase !== 'waiting' && <span class="muted duration">{formatDuration(seconds)}</span>}
+        <span class="muted duration">{formatDuration(seconds)}</span>
         {items !== undefined && (
           <span class="muted items">
             {formatPlural(items, 'item')}
@@ -38,9 +38,9 @@ export function Result({ outcome, method }: { outcome: Outcome; method: string }
           </span>
         )}
       </div>
-      {error && (
+      {failure && (
         <Notice>
-          <Text>{error}</Text>
+          <Text>{failure.message}</Text>
         </Notice>
       )}
       {text && (

@@ -74,7 +74,7 @@ function colour(name: string, alpha = ''): () => string {
 
 function formatAge(seconds: number): string {
   const whole = Math.round(-seconds)
-  return whole === 0 ? 'now' : `−${Math.floor(whole / 60)}:${String(whole % 60).padStart(2, '0')}`
+  return whole === 0 ? '0:00' : `−${Math.floor(whole / 60)}:${String(whole % 60).padStart(2, '0')}`
 }
 
 function buildPlotOptions({ lines, minAxisTop, format, describe }: ChartKind, width: number): uPlot.Options {

@@ -13,7 +13,7 @@ export const HEADINGS: Record<Measure, string> = {
 }
 
 export const PERIODS: Record<Figures['period'], string> = {
-  recent: 'in the last 10 s',
+  recent: 'over 10 s',
   earlier: 'when it was last called',
   start: 'since it started',
 }

@@ -1,28 +1,55 @@
 import type { ComponentChildren, VNode } from 'preact'
-import { PROBLEM_STATES, type Summary } from '../../src/http/dashboard/views.ts'
-import { formatCount } from '../format.ts'
-import { hrefOf, type Route } from '../route.ts'
-import { Text } from './text.tsx'
+import { PROBLEM_STATES } from '../../src/http/dashboard/views.ts'
+import { ApiError } from '../api.ts'
+import type { Feed, Freshness } from '../feed.ts'
+import { formatCount, formatTime } from '../format.ts'
+import { lastHrefOf } from '../places.ts'
+import { needsKey } from '../polling.ts'
+import { hrefOf, type Route, subjectOf } from '../route.ts'
+import { Notice, Text } from './text.tsx'
 
-interface HeaderProps {
-  route: Route
-  /** Undefined until the gateway has accepted a request. */
-  summary: Summary | undefined
-  isLive: boolean
-  isOffline: boolean
-  setLive(isLive: boolean): void
+const BADGES: Record<Freshness, [look: string, label: string]> = {
+  live: ['up', 'Live'],
+  paused: ['gone', 'Paused'],
+  late: ['warning', 'Waiting'],
+  offline: ['down', 'Offline'],
 }
 
-export function Header({ route: { view, query }, summary, isLive, isOffline, setLive }: HeaderProps): VNode {
-  const [look, status] = isOffline ? ['down', 'Offline'] : isLive ? ['up', 'Live'] : ['gone', 'Paused']
+/** The tabs, and whether the page is current. It stays in view while the page scrolls. */
+export function Header({ route, feed }: { route: Route; feed: Feed }): VNode {
+  const { error } = feed
   return (
-    <header class="top">
+    <header>
+      <Bar route={route} feed={feed} />
+      {error && !needsKey(error) && (
+        <Notice>
+          {error instanceof ApiError ? (
+            <>
+              This page cannot be updated. <Text>{error.message}</Text>
+            </>
+          ) : (
+            'The gateway does not respond, so this page is out of date.'
+          )}
+        </Notice>
+      )}
+    </header>
+  )
+}
+
+function Bar({ route, feed }: { route: Route; feed: Feed }): VNode {
+  const { view, query } = route
+  const { summary, freshness, updatedAt, isPaused, togglePause } = feed
+  const [look, label] = BADGES[freshness]
+  const tabHref = (target: Route): string =>
+    subjectOf(target) === subjectOf(route) ? hrefOf(view, query) : lastHrefOf(target)
+  return (
+    <div class="top">
       <span class="brand">czmq</span>
       {summary && (
         <>
           <nav aria-label="Views">
             <Tab
-              href={hrefOf('overview')}
+              href={tabHref({ view: 'overview', query: {} })}
               isCurrent={view === 'overview' || view === 'instance'}
               problems={PROBLEM_STATES.reduce(
                 (sum, each) => sum + summary.states[each],
@@ -34,26 +61,29 @@ export function Header({ route: { view, query }, summary, isLive, isOffline, set
             {summary.tables.map(({ title, problems }) => (
               <Tab
                 key={title}
-                href={hrefOf('table', { title })}
+                href={tabHref({ view: 'table', query: { title } })}
                 isCurrent={query.title === title}
                 problems={problems}
               >
                 <Text>{title}</Text>
               </Tab>
             ))}
-            <Tab href={hrefOf('calls')} isCurrent={view === 'calls'} problems={0}>
+            <Tab href={tabHref({ view: 'calls', query: {} })} isCurrent={view === 'calls'} problems={0}>
               Calls
             </Tab>
           </nav>
           <div class="live">
-            <span class={`badge ${look}`}>{status}</span>
-            <button type="button" onClick={() => setLive(!isLive)}>
-              {isLive ? 'Pause' : 'Resume'}
+            {freshness !== 'live' && updatedAt !== null && (
+              <span class="muted">As of {formatTime(updatedAt)}</span>
+            )}
+            <span class={`badge ${look}`}>{label}</span>
+            <button type="button" onClick={togglePause}>
+              {isPaused ? 'Resume' : 'Pause'}
             </button>
           </div>
         </>
       )}
-    </header>
+    </div>
   )
 }
 

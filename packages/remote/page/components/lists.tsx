@@ -24,7 +24,7 @@ export function Pager({ slice: { rows, offset, limit, total } }: { slice: Slice<
   const button = (label: string, to: number): VNode => (
     <button
       type="button"
-      disabled={to < 0 || to >= total}
+      aria-disabled={to < 0 || to >= total}
       onClick={() => changeQuery({ offset: to > 0 ? String(to) : '' })}
     >
       {label}

@@ -4,8 +4,14 @@ import { escapeControls, formatBytes, formatDuration, NONE } from '../format.ts'
 import { Scrollable } from './lists.tsx'
 import { InstanceLink, Notice, Text } from './text.tsx'
 
+interface OfferedTableProps {
+  table: TableView
+  showsInstance: boolean
+  filter?: string | undefined
+}
+
 /** A table that services offer about themselves. */
-export function OfferedTable({ table, showsInstance }: { table: TableView; showsInstance: boolean }): VNode {
+export function OfferedTable({ table, showsInstance, filter }: OfferedTableProps): VNode {
   const { title, columns, rows, missing } = table
   const hasProblems = rows.some(({ problem }) => problem !== null)
   const classNames = columns.map((_, index) =>
@@ -19,7 +25,7 @@ export function OfferedTable({ table, showsInstance }: { table: TableView; shows
         </Notice>
       ))}
       {rows.length === 0 ? (
-        <p class="empty">No rows.</p>
+        <p class="empty">{filter ? 'No row matches the filter.' : 'No rows.'}</p>
       ) : (
         <Scrollable label={`Table ${escapeControls(title)}`}>
           <table class="offered stacked">

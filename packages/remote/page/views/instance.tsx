@@ -154,7 +154,7 @@ function Totals({ instance: { figures } }: { instance: InstanceView }): VNode | 
         {PERIODS.recent}
       </Tile>
       <Tile label="Calls in flight" value={formatCount(figures.inFlight)}>
-        now
+        begun, but not finished
       </Tile>
       <Tile label="Errors" value={formatPercent(figures.errors)} isBad={figures.failed > 0}>
         {formatCount(figures.failed)} of {formatCount(figures.calls)} {period}

@@ -1,5 +1,5 @@
 import type { VNode } from 'preact'
-import { useState } from 'preact/hooks'
+import { useEffect, useRef, useState } from 'preact/hooks'
 import { hasKey, setKey } from '../api.ts'
 import { Notice } from '../components/text.tsx'
 
@@ -7,6 +7,8 @@ import { Notice } from '../components/text.tsx'
 export function KeyForm({ refusal, entered }: { refusal: Error; entered(): void }): VNode {
   const [value, setValue] = useState('')
   const [answered, setAnswered] = useState<Error | null>(null)
+  const field = useRef<HTMLInputElement>(null)
+  useEffect(() => field.current?.focus(), [refusal])
   const wasRefused = hasKey() && refusal !== answered
   const submit = (event: Event): void => {
     event.preventDefault()
@@ -21,6 +23,7 @@ export function KeyForm({ refusal, entered }: { refusal: Error; entered(): void 
       <label>
         Key
         <input
+          ref={field}
           type="password"
           name="key"
           autocomplete="off"

@@ -24,7 +24,7 @@ export function Overview({
   const sort = MEASURES.find((each) => each === query.sort) ?? ''
   const heading = (label: string, by: string): VNode => (
     <th key={by} class={by && 'number'} aria-sort={by === sort ? 'descending' : undefined}>
-      <button type="button" onClick={() => changeQuery({ sort: by, offset: '' })}>
+      <button type="button" onClick={() => sortBy(by)}>
         {label}
       </button>
     </th>
@@ -43,6 +43,17 @@ export function Overview({
             }
           />
           Group by interface
+        </label>
+        <label class="switch sort">
+          Sort by
+          <select name="sort" value={sort} onChange={({ currentTarget }) => sortBy(currentTarget.value)}>
+            <option value="">State</option>
+            {MEASURES.map((each) => (
+              <option key={each} value={each}>
+                {HEADINGS[each]}
+              </option>
+            ))}
+          </select>
         </label>
         <Filter value={query.filter} label="Filter by name, address, tag or state" />
       </div>
@@ -79,6 +90,10 @@ export function Overview({
       {summary.nameserverProblems === 0 && <Nameservers rows={view.nameservers} />}
     </>
   )
+}
+
+function sortBy(measure: string): void {
+  changeQuery({ sort: measure, offset: '' })
 }
 
 function emptyText({ filter }: Query, { hasNameserver }: Summary): string {

@@ -16,7 +16,7 @@ export function TablePage({ query, table }: { query: Query; table: TableView | n
       </div>
       <div class="card">
         {table ? (
-          <OfferedTable table={table} showsInstance />
+          <OfferedTable table={table} showsInstance filter={query.filter} />
         ) : (
           <p class="empty">No instance offers this table at present.</p>
         )}

@@ -4,52 +4,27 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { build } from 'esbuild'
-import type { Browser, Page } from 'puppeteer-core'
-import { hasBrowser, launchBrowser, openPage } from '../../../../test/helpers/browser.ts'
+import type { Page } from 'puppeteer-core'
+import { hasBrowser } from '../../../../test/helpers/browser.ts'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { checkAccessible, textsOf, waitForText } from '../../../../test/helpers/tab.ts'
 import { until } from '../../../../test/helpers/until.ts'
-import { HttpGateway, type HttpGatewayOptions } from '../../src/http.ts'
-import { current, type Daemon, type DaemonOptions, METRICS, Nameserver, TABLES } from '../../src/index.ts'
+import { current, METRICS, TABLES } from '../../src/index.ts'
 import { freeAddress } from '../helpers/address.ts'
-import { useFixtures } from '../helpers/fixtures.ts'
 import { startTypeScript } from '../helpers/programs.ts'
+import { useDashboard } from './page.ts'
 
 describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
   this.timeout(180_000)
-  const { also, context, daemon } = useFixtures()
+  const { also, bed, context, daemon, open, start, submit } = useDashboard()
   const folder = freshFolder()
-  let browser: Browser
   let page: Page
   let errors: string[]
   let nameserver: string
-  before(async () => {
-    browser = await launchBrowser()
+  beforeEach(() => {
+    ;({ page, errors, nameserver } = bed())
   })
-  after(() => browser.close())
-  beforeEach(async () => {
-    nameserver = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 0 })).address
-    ;({ page, errors } = await openPage(browser))
-    also(page)
-  })
-
-  const start = async (
-    service: string,
-    object: object,
-    options: Partial<DaemonOptions> = {},
-  ): Promise<Daemon> => {
-    const made = await daemon({ nameserver, service, metrics: true, grace: 0, ...options })
-    made.provide('com.foo.x', object)
-    await made.registered
-    return made
-  }
-  const open = async (fragment = '', options: Partial<HttpGatewayOptions> = {}): Promise<HttpGateway> => {
-    const gateway = also(await HttpGateway.start({ context: context({ nameserver }), grace: 0, ...options }))
-    await page.goto(gateway.url + fragment)
-    return gateway
-  }
-  const submit = (): Promise<void> => page.locator('button[type=submit]').click()
 
   it('flags a failing instance and a killed instance within 5 s, and reports a lost connection to the gateway', async () => {
     const program = join(import.meta.dirname, 'killed-service.ts')
@@ -170,7 +145,7 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     await start('/1', { reverse: (bytes: Uint8Array) => bytes.reverse() })
     const [sent, received] = [join(folder(), 'sent'), join(folder(), 'reverse.bin')]
     writeFileSync(sent, Uint8Array.of(0, 255, 13, 10))
-    const session = await browser.target().createCDPSession()
+    const session = await page.browser().target().createCDPSession()
     await session.send('Browser.setDownloadBehavior', { behavior: 'allow', downloadPath: folder() })
     await open('#/calls')
     await page.locator('[value=File]').click()

@@ -1,0 +1,126 @@
+import assert from 'node:assert/strict'
+import type { Page } from 'puppeteer-core'
+import { hasBrowser } from '../../../../test/helpers/browser.ts'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { checkAccessible, isInView, textsOf, waitForText } from '../../../../test/helpers/tab.ts'
+import { until } from '../../../../test/helpers/until.ts'
+import { TABLES } from '../../src/index.ts'
+import { useDashboard } from './page.ts'
+
+describeWith('chromium', hasBrowser, "the dashboard's figures", function () {
+  this.timeout(180_000)
+  const { also, bed, context, open, start } = useDashboard()
+  let page: Page
+  beforeEach(() => {
+    page = bed().page
+  })
+  const run = { run: () => 1 }
+
+  it('show what has left while the tab was hidden, and keep the start of an outage', async () => {
+    const [leaving, staying] = [await start('/leaving', run), await start('/staying', run)]
+    ;(await start('/silent', run)).use(() => new Promise(() => {}))
+    await open()
+    await waitForText(page, 'tbody', /^Down\/silent.*Since.*Up\/leaving.*Up\/staying/)
+    const readStart = async () => /Since [\d:]+/.exec(String(await textsOf(page, '.note')))?.[0]
+    const outageStart = await readStart()
+
+    const other = also(await page.browser().newPage())
+    await other.bringToFront()
+    assert.equal(await page.evaluate('document.visibilityState'), 'hidden')
+    await until(() => staying.statistics.sessions === 0)
+    await leaving.close()
+    await waitForText(page, '.live', /^As of [\d:]+Waiting/)
+
+    await page.bringToFront()
+    await waitForText(page, 'tbody', /^Down\/silent.*Up\/staying.*Gone\/leaving/)
+    await waitForText(page, '.live', /^Live/)
+    assert.equal(await readStart(), outageStart)
+
+    await other.bringToFront()
+    await until(() => staying.statistics.sessions === 0)
+    await staying.close()
+    await page.bringToFront()
+    await waitForText(page, 'tbody', /Gone\/leaving.*Gone\/staying/)
+  })
+
+  it('say in view that they are out of date, and since when, if the gateway stops', async () => {
+    for (const index of [1, 2, 3, 4, 5, 6]) await start(`/${index}`, run)
+    await page.setViewport({ width: 1280, height: 300 })
+    const gateway = await open()
+    await waitForText(page, '.tile', /6 of 6/)
+    await page.evaluate('scrollTo(0, 1e6)')
+    await gateway.close()
+
+    await waitForText(page, '[role=alert]', /^The gateway does not respond, so this page is out of date\.$/)
+    await waitForText(page, '.live', /^As of [\d:]+Offline/)
+    assert.deepEqual([await isInView(page, '[role=alert]'), await isInView(page, 'h1')], [true, false])
+    assert.equal(
+      await page.evaluate('getComputedStyle(document.querySelector("tbody .badge")).filter'),
+      'grayscale(1)',
+    )
+    await checkAccessible(page)
+  })
+
+  it('stay as they were at Pause, in every view and after the gateway has stopped polling', async () => {
+    const [first] = [await start('/first', run), await start('/second', run)]
+    const proxy = context().connect<typeof run>(first.address, 'com.foo.x')
+    await proxy.run()
+    await open()
+    await waitForText(page, '.tile', /2 of 2/)
+    await Promise.all([
+      page.waitForResponse((response) => /snapshot=[\da-f]{8}/.test(response.url())),
+      page.click('.live button', { count: 2 }),
+    ])
+    const [status] = await textsOf(page, '.live')
+    assert.match(String(status), /^As of [\d:]+PausedResume$/)
+    await proxy.run()
+    await until(() => first.statistics.sessions === 1)
+
+    await page.type('.filter', 'first')
+    await waitForText(page, 'tbody', /^Up\/first(?!.*second)/)
+    await waitForText(page, '.tile', /2 of 2/)
+    await page.locator('tbody a').click()
+    await waitForText(page, '[data-label="Since start"]', /^1$/)
+    assert.deepEqual(await textsOf(page, '.live'), [status])
+
+    await page.locator('.live button').click()
+    await waitForText(page, '[data-label="Since start"]', /^2$/)
+  })
+
+  it('keep their order, filter, place and focus while the user moves around', async () => {
+    for (const index of [1, 2, 3, 4, 5, 6]) await start(`/row/${index}`, run)
+    await page.setViewport({ width: 400, height: 500 })
+    await open()
+    await waitForText(page, '.tile', /6 of 6/)
+    await page.select('[name=sort]', 'rate')
+    await page.type('.filter', 'row')
+    await waitForText(page, '.tile', /^Calls a second0on/)
+    const link = 'tbody a[href$="6"]'
+    await page.focus(link)
+    const scrollY = Number(await page.evaluate('scrollY'))
+    assert.ok(scrollY > 0)
+    await page.keyboard.press('Enter')
+    await waitForText(page, 'h1', /\/row\/6/)
+    assert.equal(await page.evaluate('scrollY'), 0)
+
+    await page.goBack()
+    await page.waitForFunction(`document.activeElement.matches('${link}')`)
+    assert.equal(await page.evaluate('scrollY'), scrollY)
+    await page.locator('nav a:last-child').click()
+    await waitForText(page, 'h1', /Calls/)
+    await page.locator('nav a').click()
+    await waitForText(page, 'h1', /Overview/)
+    assert.match(page.url(), /#\/\?sort=rate&filter=row$/)
+  })
+
+  it('keep all columns of a table in view beside a long name, and explain an empty result', async () => {
+    const tables = () => [{ title: 'Jobs', rows: [{ name: 'long'.repeat(100), count: 7 }] }]
+    await start(`/${'long'.repeat(50)}`, { tables }, { data: { [TABLES]: 'com.foo.x' } })
+    await open('#/table?title=Jobs')
+    await waitForText(page, 'td.number', /^7$/)
+    assert.equal(await isInView(page, 'td.number'), true)
+    await checkAccessible(page)
+    await page.type('.filter', 'absent')
+    await waitForText(page, '.empty', /^No row matches the filter\.$/)
+  })
+})

@@ -4,7 +4,7 @@ import { findOrderProblem, isUnordered, type Order } from './order.ts'
 import type { Source, Violation } from './source.ts'
 
 /** The entries of czmq that packages may import. All except `czmq/direct` are meant for users, too. */
-const PUBLIC_NAMES = ['czmq', 'czmq/direct', 'czmq/text', 'czmq/v5-compat']
+const PUBLIC_NAMES = ['czmq', 'czmq/direct', 'czmq/v5-compat']
 
 /** The private code that is bundled into each package. */
 export const SHARED_ROOT = 'packages/shared'

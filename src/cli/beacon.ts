@@ -1,9 +1,9 @@
-import { escapeControls } from '../common/text.ts'
+import { MAX_TIMER_MS } from '../../packages/shared/src/duration.ts'
+import { escapeControls } from '../../packages/shared/src/terminal.ts'
 import { Beacon } from '../index.ts'
 import { catchSignals, interruption } from './ending.ts'
 import { escapeFrame, frameToJson } from './formats.ts'
 import { print } from './output.ts'
-import { MAX_TIMER_MS } from './parsing.ts'
 import { explainTimeoutWith } from './transfer.ts'
 
 /** The options of `czmq beacon`. */

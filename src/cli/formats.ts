@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { escapeControls } from '../common/text.ts'
+import { escapeControls } from '../../packages/shared/src/terminal.ts'
 import { Failure } from './problems.ts'
 
 /** Converts between messages and lines of input or output. */

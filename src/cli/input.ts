@@ -1,7 +1,7 @@
 import { fstatSync, type Stats } from 'node:fs'
 import { readFile, stat } from 'node:fs/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { linesOf } from '../common/text.ts'
+import { linesOf } from '../common/lines.ts'
 import { checkSignals } from './ending.ts'
 import { type Format, type FormatOptions, selectFormat } from './formats.ts'
 import { Failure } from './problems.ts'

@@ -1,4 +1,4 @@
-import { escapeControls } from '../common/text.ts'
+import { escapeControls } from '../../packages/shared/src/terminal.ts'
 import type { Event } from '../index.ts'
 import { catchSignals, interruption } from './ending.ts'
 import { type EndpointOptions, type Endpoints, resolveEndpoints } from './opening.ts'

@@ -1,4 +1,5 @@
-import { completeFileWrites, escapeLines, flushStdout } from '../common/text.ts'
+import { completeFileWrites, flushStdout } from '../../packages/shared/src/stdout.ts'
+import { escapeLines } from '../../packages/shared/src/terminal.ts'
 import { interruption } from './ending.ts'
 import { ReaderGone } from './problems.ts'
 

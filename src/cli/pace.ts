@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { MAX_TIMER_MS } from '../../packages/shared/src/duration.ts'
 import { interruption } from './ending.ts'
-import { MAX_TIMER_MS } from './parsing.ts'
 
 /**
  * How far the limiter may fall behind its schedule and still catch up. It applies only if messages are less

@@ -1,4 +1,4 @@
-import { normalizeText } from './text.ts'
+import { normalizeText } from '../../packages/shared/src/encoding.ts'
 
 /**
  * A parser for ZPL (RFC 4), the format of CZMQ's certificate files. It reads lines as `zconfig_load` does.

@@ -1,7 +1,7 @@
 import { types } from 'node:util'
+import { normalizeText } from '../../packages/shared/src/encoding.ts'
 import { bytesOrText, sizeOf, text } from '../common/arguments.ts'
 import { CzmqError } from '../common/errors.ts'
-import { normalizeText } from '../common/text.ts'
 import { parseZpl, type ZplItem } from '../common/zpl.ts'
 import { pointerOf } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'

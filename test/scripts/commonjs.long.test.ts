@@ -11,7 +11,6 @@ const ENTRIES = [
   'czmq',
   'czmq/direct',
   'czmq/draft',
-  'czmq/text',
   'czmq/v5-compat',
   '@czmq/remote',
   '@czmq/remote/http',

@@ -27,7 +27,7 @@ const VALID_TREE: Record<string, string> = {
   'src/cli/main.ts':
     "import 'commander'\nimport '../index.ts'\nimport '../common/text.ts'\nimport './lines.ts'",
   'src/cli/lines.ts': 'export {}',
-  'packages/remote/src/index.ts': "import 'czmq'\nimport 'czmq/text'\nimport './service.ts'",
+  'packages/remote/src/index.ts': "import 'czmq'\nimport 'czmq/direct'\nimport './service.ts'",
   'packages/remote/src/service.ts': "import '../../shared/src/encoding.ts'",
   'packages/shared/src/encoding.ts': "import 'node:util'",
   'packages/engine/src/index.ts': "import './engines/engine.ts'\nimport './message/frames.ts'",

@@ -1,5 +1,5 @@
 import { inspect, types } from 'node:util'
-import { escapeControls } from '../../common/text.ts'
+import { escapeControls } from '../../../packages/shared/src/terminal.ts'
 import { monotonicTime } from '../../common/timers.ts'
 import { warnOfAuthentication } from '../../raw/threads/zap-agent.ts'
 

@@ -1,7 +1,7 @@
 import { Command } from 'commander'
+import { collectValues } from '../../../shared/src/repeated-options.ts'
 import { addBatchOptions, addDeviceOptions } from './command-options.ts'
 import type { ExecFlags } from './exec.ts'
-import { collectValues } from './parsing.ts'
 
 /** Builds the command `exec`. */
 export function createExecCommand(): Command {

@@ -1,4 +1,4 @@
-import { escapeUnprintable } from './printable.ts'
+import { escapeUnprintable } from '../../../shared/src/terminal.ts'
 
 /** Prints text with control characters escaped, and waits until it is flushed. */
 export async function print(text: string): Promise<void> {

@@ -1,4 +1,4 @@
-import { escapeUnprintable } from './printable.ts'
+import { escapeUnprintable } from '../../../shared/src/terminal.ts'
 import type { Result } from './result.ts'
 import { formatList, formatTable } from './table.ts'
 

@@ -23,23 +23,3 @@ export function unlessAborted<T>(
     promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', cancel))
   })
 }
-
-const abortListeners = new WeakMap<object, Set<() => void>>()
-
-function dispatchAbort(this: AbortSignal): void {
-  for (const listener of abortListeners.get(this) ?? []) listener()
-}
-
-/**
- * Calls `listener` when a signal is aborted, and returns a function that removes `listener`. All callbacks
- * for a signal share one event listener, because Node.js warns if a signal has more than ten.
- */
-export function onAbort(signal: AbortSignal, listener: () => void): () => void {
-  const listeners = abortListeners.get(signal) ?? new Set()
-  abortListeners.set(signal, listeners.add(listener))
-  signal.addEventListener('abort', dispatchAbort)
-  return () => {
-    listeners.delete(listener)
-    if (listeners.size === 0) signal.removeEventListener('abort', dispatchAbort)
-  }
-}

@@ -1,4 +1,4 @@
-import { onAbort } from '../common/waiting.ts'
+import { onAbort } from '../../../shared/src/abort-signals.ts'
 import { Cancelled } from '../target/errors.ts'
 
 /** Runs the asynchronous calls of a device one at a time, in order. */

@@ -1,4 +1,4 @@
-import { onAbort } from '../common/waiting.ts'
+import { onAbort } from '../../../shared/src/abort-signals.ts'
 import type { Encoding } from '../target/encoding.ts'
 import { InvalidTemplate } from '../target/errors.ts'
 import type { Exit, Multiplexer, OutputName, ProgramChannel } from '../transport/multiplexer.ts'

@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream'
-import { onAbort, unlessAborted } from '../common/waiting.ts'
+import { onAbort } from '../../../shared/src/abort-signals.ts'
+import { unlessAborted } from '../common/waiting.ts'
 import { Cancelled, DeviceError } from '../target/errors.ts'
 import { OUTPUT_NAMES, type OutputName } from '../transport/multiplexer.ts'
 import { type ExecOptions, isData } from './options.ts'

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { join, resolve } from 'node:path'
-import { STAT_OPTIONS } from '../common/stat-options.ts'
+import { STAT_OPTIONS } from '../../../shared/src/stat-options.ts'
 import { readInventoryFile } from './file-text.ts'
 import { expandGlob } from './glob.ts'
 import { inventoryError, type Row, type Source } from './source.ts'

@@ -1,5 +1,5 @@
 import { isIPv6 } from 'node:net'
-import { containsKey, cutAtKey } from '../common/key-content.ts'
+import { containsKey, cutAtKey } from '../../../shared/src/private-keys.ts'
 import { InvalidUrl, UnsupportedProtocol } from './errors.ts'
 
 /** The supported URL schemes. */

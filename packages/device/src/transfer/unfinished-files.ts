@@ -1,4 +1,4 @@
-import { onAbort } from '../common/waiting.ts'
+import { onAbort } from '../../../shared/src/abort-signals.ts'
 import { cancelledError } from './wire.ts'
 
 /** How long a cancelled upload may take to remove its temporary files. */

@@ -1,7 +1,7 @@
 import { readFile, stat } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { resolve } from 'node:path'
-import { describeKeyAsPath, isKeyContent } from '../common/key-content.ts'
+import { describeKeyAsPath, isKeyContent } from '../../../shared/src/private-keys.ts'
 import { type Circumstances, DeviceError } from '../target/errors.ts'
 
 /**

@@ -8,7 +8,6 @@ import { mkdtemp, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Engines, module, type Progress, type Table } from '@czmq/engine'
-import { escapeControls } from 'czmq/text'
 import { PART_BYTES, readParts, writeSample } from './file.ts'
 
 interface Summary {
@@ -56,4 +55,12 @@ try {
   process.exitCode = 1
 } finally {
   await rm(folder, { recursive: true })
+}
+
+/** Escapes control characters, with which a file's name or content could move the terminal's cursor. */
+function escapeControls(text: string): string {
+  return text.replace(
+    /[\p{Cc}\p{Bidi_Control}]/gu,
+    (each) => `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  )
 }

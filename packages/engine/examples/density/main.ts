@@ -7,9 +7,8 @@
 import { readdir } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { Engines, module } from '@czmq/engine'
-import { escapeControls } from 'czmq/text'
 import type { Measurement } from './measure.ts'
-import { formatReport, showProgress } from './report.ts'
+import { escapeControls, formatReport, showProgress } from './report.ts'
 
 /** Hidden files, and folders that contain dependencies or build output. */
 const IGNORED_NAMES = /^(?:\..*|node_modules|dist|build|target|__pycache__)$/

@@ -1,7 +1,6 @@
 // The example's output: a progress bar, and two rankings at the end.
 
 import type { Progress } from '@czmq/engine'
-import { escapeControls } from 'czmq/text'
 import type { Measurement } from './measure.ts'
 
 const BAR_WIDTH = 32
@@ -49,4 +48,12 @@ function formatPercent(share: number): string {
 
 function formatMegabytes(bytes: number): string {
   return `${(bytes / 1_000_000).toFixed(1)} MB`
+}
+
+/** Escapes control characters, with which a file's name or content could move the terminal's cursor. */
+export function escapeControls(text: string): string {
+  return text.replace(
+    /[\p{Cc}\p{Bidi_Control}]/gu,
+    (each) => `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  )
 }

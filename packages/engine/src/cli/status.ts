@@ -1,6 +1,6 @@
 import { Context, type Remote } from '@czmq/remote'
 import type { Identity } from 'czmq'
-import { alignColumns, escapeControls } from 'czmq/text'
+import { alignColumns, escapeControls } from '../../../shared/src/terminal.ts'
 import { ENGINES_INTERFACE, type EnginesApi, type HostStatus } from '../host/service-api.ts'
 import {
   type ConnectionFlags,

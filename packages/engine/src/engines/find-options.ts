@@ -1,4 +1,5 @@
 import type { Identity } from 'czmq'
+import { MAX_TIMER_MS } from '../../../shared/src/duration.ts'
 import type { OptionNames } from '../common/option-names.ts'
 import { checkStartOptions, START_OPTIONS, type StartOptions } from './start.ts'
 
@@ -33,9 +34,6 @@ const FIND_OPTIONS: OptionNames<FindOptions> = {
   ...{ nameserver: true, certificate: true, tags: true, session: true, connectTimeout: true, patience: true },
   ...START_OPTIONS,
 }
-
-/** The longest delay that a Node.js timer supports. */
-const MAX_TIMER_MS = 2 ** 31 - 1
 
 /**
  * Validates the options of `Engines.find`.

@@ -1,6 +1,6 @@
 // Tracks the callers that wait for an engine to become idle.
 
-import { onAbort } from '../common/on-abort.ts'
+import { onAbort } from '../../../shared/src/abort-signals.ts'
 import { getAbortReason } from './stop-reasons.ts'
 
 export class IdleWaiters {

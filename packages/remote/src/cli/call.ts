@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { buffer } from 'node:stream/consumers'
 import { StringDecoder } from 'node:string_decoder'
-import { escapeLines } from 'czmq/text'
+import { escapeLines } from '../../../shared/src/terminal.ts'
 import type { Context } from '../client/context.ts'
 import { introspect, invoke, ping } from '../client/proxy.ts'
 import { RemoteError } from '../common/errors.ts'

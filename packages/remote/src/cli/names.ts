@@ -1,4 +1,4 @@
-import { alignColumns } from 'czmq/text'
+import { alignColumns } from '../../../shared/src/terminal.ts'
 import type { Context } from '../client/context.ts'
 import { parseTextValue } from '../interface/text-value.ts'
 import {

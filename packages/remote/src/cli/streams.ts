@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { alignColumns, escapeControls, escapeLines } from 'czmq/text'
+import { alignColumns, escapeControls, escapeLines } from '../../../shared/src/terminal.ts'
 
 /** The input and output of a command. Tests pass their own streams instead of those of the process. */
 export interface Streams {

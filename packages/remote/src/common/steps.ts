@@ -1,4 +1,4 @@
-import { isThenable } from './thenable.ts'
+import { isThenable } from '../../../shared/src/thenable.ts'
 
 /** A computation that yields values which may be promises, and gets their results back. */
 export type Steps<Step, Result> = Generator<Step | PromiseLike<Step>, Result, Step>

@@ -1,8 +1,4 @@
-/**
- * The longest delay of Node's timers, 24.8 days. With a longer delay, including Infinity, they fire
- * immediately.
- */
-export const MAX_TIMER_MS: number = 2 ** 31 - 1
+import { MAX_TIMER_MS } from '../../../shared/src/duration.ts'
 
 /** Whether a time means no limit: Infinity, or any number above the safe integers. */
 export function isUnlimited(time: number): boolean {

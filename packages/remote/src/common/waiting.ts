@@ -1,4 +1,4 @@
-import { onAbort } from './abort-signals.ts'
+import { onCallAbort } from './abort-signals.ts'
 import { Cancelled, ServiceNotAvailable } from './errors.ts'
 import { setLongTimeout } from './timer.ts'
 
@@ -8,7 +8,7 @@ import { setLongTimeout } from './timer.ts'
  */
 function onTimeoutOrAbort(time: number, signal: AbortSignal | undefined, end: () => void): () => void {
   const timer = setLongTimeout(time, end)
-  const removeListener = signal && onAbort(signal, end)
+  const removeListener = signal && onCallAbort(signal, end)
   if (signal?.aborted) end()
   return () => {
     clearTimeout(timer)

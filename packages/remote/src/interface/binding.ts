@@ -1,8 +1,8 @@
 // Binds the arguments of a call to the parameters of its method. A call has either positional or named
 // arguments. Gateways accept a mixture of both, and convert it to named arguments.
 
+import { findNearestName } from '../../../shared/src/suggestions.ts'
 import { BadRequest } from '../common/errors.ts'
-import { findNearestName } from '../common/suggestions.ts'
 import type { Member } from './members.ts'
 import type { Argument } from './signature.ts'
 

@@ -1,4 +1,4 @@
-import { isThenable } from '../common/thenable.ts'
+import { isThenable } from '../../../shared/src/thenable.ts'
 import { safeToString } from '../protocol/error-codec.ts'
 
 const WARNING_INTERVAL_MS = 60_000

@@ -2,8 +2,8 @@
 // method and wrong for an attribute, so this module remembers such reads until the peer has reported the kind.
 // It does the same for writes, such as `proxy.member.limit = 5`.
 
+import { warnOnce } from '../../../shared/src/warn-once.ts'
 import { runDetached } from '../common/async-scope.ts'
-import { warnOnce } from '../common/warn-once.ts'
 import { describeLocalWrite, type LocalUse } from './member.ts'
 import type { CallOptions, Route } from './route.ts'
 

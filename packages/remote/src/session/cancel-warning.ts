@@ -1,4 +1,4 @@
-import { warnOnce } from '../common/warn-once.ts'
+import { warnOnce } from '../../../shared/src/warn-once.ts'
 import { currentOrNone } from '../interface/call-context.ts'
 import { quoteReason } from '../protocol/delivery-warning.ts'
 import type { CallOptions, Route } from './route.ts'

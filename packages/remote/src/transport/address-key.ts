@@ -4,7 +4,7 @@
 
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { zcert } from 'czmq'
-import { looksLikeKey } from 'czmq/text'
+import { looksLikeKey } from '../../../shared/src/private-keys.ts'
 import { ConfigurationError } from '../common/errors.ts'
 
 const KEY_PATTERN = /^[\da-zA-Z.\-:+=^!/*?&<>()[\]{}@%$#]{40}$/

@@ -10,11 +10,10 @@ import * as pyro from '@czmq/remote/pyro'
 import * as testing from '@czmq/remote/testing'
 import { Pull, Push } from 'czmq'
 import * as draft from 'czmq/draft'
-import * as text from 'czmq/text'
 import v5 from 'czmq/v5-compat'
 import { overTcp, withCurve } from '../messages.js'
 
-export const others = [device, agent, engine, remote, http, pyro, testing, draft, text, v5.socket]
+export const others = [device, agent, engine, remote, http, pyro, testing, draft, v5.socket]
 
 export async function neverCalled(): Promise<void> {
   const frames: Buffer[] = await new Pull().receive({ timeout: 1 })

@@ -1,4 +1,4 @@
-import { findKeyLines } from '../../common/key-content.ts'
+import { findKeyLines } from '../../../../shared/src/private-keys.ts'
 import { inventoryError, KEY_LINE, type Position, type Source, type Warn } from '../source.ts'
 import type { Group, Groups } from './groups.ts'
 import { splitShellWords } from './words.ts'

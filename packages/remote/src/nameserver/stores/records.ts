@@ -1,4 +1,4 @@
-import { MAX_TIMER_MS } from '../../common/timer.ts'
+import { MAX_TIMER_MS } from '../../../../shared/src/duration.ts'
 import type { NameChange, NameRecord } from '../../services/nameserver-api.ts'
 import { isSameVersion } from '../record-versions.ts'
 

@@ -10,10 +10,14 @@ export function findNearestName(
   isAllowed: (name: string) => boolean = () => true,
 ): string | undefined {
   let best: string | undefined
-  let bestDistance = Math.max(2, Math.floor(name.length / 3)) + 1
-  const distance = distanceTo(normalizeName(name))
+  let bestDistance = Math.max(name.length < 4 ? 1 : 2, Math.floor(name.length / 3)) + 1
+  const wanted = normalizeName(name)
+  const distance = distanceTo(wanted)
   for (const each of names) {
-    const nameDistance = distance(normalizeName(each))
+    const candidate = normalizeName(each)
+    const edits = distance(candidate)
+    // Two swapped letters count as one edit
+    const nameDistance = edits === 2 && sortLetters(candidate) === sortLetters(wanted) ? 1 : edits
     if (nameDistance < bestDistance && isAllowed(each)) [best, bestDistance] = [each, nameDistance]
   }
   return best
@@ -21,4 +25,8 @@ export function findNearestName(
 
 function normalizeName(name: string): string {
   return name.slice(0, 64).toLowerCase()
+}
+
+function sortLetters(name: string): string {
+  return [...name].sort().join('')
 }

@@ -1,3 +1,6 @@
+/** The longest delay of Node's timers, 24.8 days. With a longer delay, including Infinity, they fire at once. */
+export const MAX_TIMER_MS: number = 2 ** 31 - 1
+
 const MS_PER_UNIT: Readonly<Record<string, number>> = { '': 1, ms: 1, s: 1000, m: 60_000, h: 3_600_000 }
 
 /**

@@ -13,6 +13,27 @@ const ENCODED =
 /** Matches a key with line breaks: PEM, PuTTY's format, or wrapped base64. */
 const BLOCK =
   /-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----\n.{0,16384}?-----END |PuTTY-User-Key-File-\d.{0,16384}?Private-MAC|(?:\n[a-zA-Z\d+/]{64,76}(?=\n))+(?:\n(?:[a-zA-Z\d+/=]{4})+(?![\w.-]))?/gs
+/** Matches any PEM file, a NATS seed, or a whole file in base64. No usual path starts with so many letters and digits. */
+const WHOLE_FILE = /-----BEGIN |\bS[A-Z2-7]{57}\b|^[A-Za-z\d+]{20}[A-Za-z\d+/\s]{80,}=*\s*$/
+
+// CURVE keys have no header, so only their length and their digits tell them from paths
+
+/** Matches a string that could be a mistyped key: 36 to 44 characters, each a Z85 digit or whitespace. */
+const KEY_LIKE_PATTERN = /^[0-9A-Za-z.\-:+=^!/*?&<>()[\]{}@%$#\s]{36,44}$/
+const HEX_KEY_PATTERN = /^\s*[0-9A-Fa-f]{64}\s*$/
+/** Matches exactly 40 Z85 digits that stand alone, are quoted, or follow an equals sign. */
+const EMBEDDED_KEY_PATTERN = /(?:^|[\s"'=])[0-9A-Za-z.\-:+=^!/*?&<>()[\]{}@%$#]{40}(?:$|[\s"'])/
+const LONG_DIGIT_RUN_PATTERN = /[0-9A-Za-z.\-:+=^!/*?&<>()[\]{}@%$#]{40,}/g
+/** Matches the Z85 digits that are rare in file paths. A random key contains about 9 of them. */
+const NON_PATH_DIGIT_PATTERN = /[:+=^!*?&<>()[\]{}@%$#]/g
+/** Matches an ordinary path with at least two slashes. About three in a million random keys match it. */
+const ORDINARY_PATH_PATTERN = /^[\w.-]*(?:\/[\w.-]+){2,}$/
+/** Matches a path that has only its length in common with a key. About one in 50,000 random keys matches it. */
+const SHORT_PATH_PATTERN = /^(?=.*[./])(?:[a-z]:)?[\w./ -]{1,44}$/i
+
+function isKeyFile(text: string): boolean {
+  return WHOLE_FILE.test(text) || HEADER.test(text) || ENCODED.test(text)
+}
 
 /** Returns the position of the first key in a text, or -1. */
 function findKey(text: string): number {
@@ -33,11 +54,9 @@ export function containsKey(text: string): boolean {
 
 /** Returns whether a value that should be a path seems to be a key. It may be a Buffer or an array. */
 export function isKeyContent(path: unknown): boolean {
-  const text = String(path)
+  const text = String(path instanceof Uint8Array ? Buffer.from(path) : path)
   // ssh expands ~ and ${NAME}, so such a file may exist under another name
-  const isKey = /^[/~$]/.test(text)
-    ? HEADER.test(text) || ENCODED.test(text)
-    : containsKey(text) || text.includes('\0')
+  const isKey = isKeyFile(text) || (!/^[/~$]/.test(text) && (containsKey(text) || text.includes('\0')))
   try {
     return isKey && !existsSync(text)
   } catch {
@@ -68,4 +87,26 @@ export function findKeyLines(text: string): Set<number> {
     end = index + block.length
   }
   return lines
+}
+
+/**
+ * Whether a string that was passed as a path may be or contain a CURVE key, and so must not appear in an error. It
+ * detects keys that are quoted, in hexadecimal, or part of a whole certificate, also in base64.
+ */
+export function mayHoldKey(value: string): boolean {
+  if (isKeyFile(value)) return true
+  if (ORDINARY_PATH_PATTERN.test(value)) return false
+  if (
+    [KEY_LIKE_PATTERN, HEX_KEY_PATTERN, EMBEDDED_KEY_PATTERN].some((each) => each.test(value)) ||
+    value.includes('\n')
+  )
+    return true
+  return (value.match(LONG_DIGIT_RUN_PATTERN) ?? []).some(
+    (run) => (run.match(NON_PATH_DIGIT_PATTERN) ?? []).length >= 3,
+  )
+}
+
+/** Like {@link mayHoldKey}, for places where a mistyped path is far more likely than a bare secret key. */
+export function looksLikeKey(value: string): boolean {
+  return !SHORT_PATH_PATTERN.test(value) && mayHoldKey(value)
 }

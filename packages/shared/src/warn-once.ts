@@ -2,8 +2,8 @@
 const MAX_WARNINGS = 100
 
 interface WarningOptions {
-  type: string
-  code: `CZMQ_REMOTE_${string}`
+  type?: string
+  code: `CZMQ_${string}`
   detail?: string
   /** The object that the warning is about. Each source warns independently. Default: the process. */
   source?: object
@@ -14,10 +14,16 @@ interface WarningOptions {
 const emitted = new WeakMap<object, Map<string, Set<string>>>()
 
 /** Emits a process warning, unless one with the same code, source and key has been emitted. */
-export function warnOnce(text: string, { source = process, key = '', ...options }: WarningOptions): void {
+export function warnOnce(text: string, options: WarningOptions): void {
+  const { source, key, ...fields } = options
+  if (isFirstWarning(options)) process.emitWarning(text, fields)
+}
+
+/** Records a warning, and returns whether it should be emitted. */
+export function isFirstWarning({ code, source = process, key = '' }: WarningOptions): boolean {
   const keysByCode = emitted.get(source) ?? new Map<string, Set<string>>()
-  const keys = keysByCode.get(options.code) ?? new Set<string>()
-  if (keys.has(key) || keys.size >= MAX_WARNINGS) return
-  emitted.set(source, keysByCode.set(options.code, keys.add(key)))
-  process.emitWarning(text, options)
+  const keys = keysByCode.get(code) ?? new Set<string>()
+  if (keys.has(key) || keys.size >= MAX_WARNINGS) return false
+  emitted.set(source, keysByCode.set(code, keys.add(key)))
+  return true
 }

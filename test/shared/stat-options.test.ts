@@ -3,7 +3,7 @@ import { assertImportFollowsLink } from '../helpers/linked-module.ts'
 import { describeIf } from '../helpers/skip.ts'
 
 const ACTIONS = {
-  'a command has examined its stdout': `import { completeFileWrites } from '$src/common/text.ts'
+  'a command has examined its stdout': `import { completeFileWrites } from '$src/../packages/shared/src/stdout.ts'
     completeFileWrites()`,
   'the log was directed to stdout': `import { zsys } from '$src/index.ts'
     zsys.setLogstream('stdout')`,

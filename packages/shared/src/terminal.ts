@@ -11,10 +11,16 @@ const SHORT_ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\
  * valid.
  */
 export function escapeControls(text: string): string {
-  return text.replace(
-    UNSAFE_CHARACTERS,
-    (each) => SHORT_ESCAPES[each] ?? `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  )
+  return text.replace(UNSAFE_CHARACTERS, (each) => SHORT_ESCAPES[each] ?? toUnicodeEscape(each))
+}
+
+/** Like {@link escapeControls}, but keeps newlines and tabs, as in the output of a device. */
+export function escapeUnprintable(text: string): string {
+  return text.replace(UNSAFE_CHARACTERS, (each) => ('\n\t'.includes(each) ? each : toUnicodeEscape(each)))
+}
+
+function toUnicodeEscape(character: string): string {
+  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
 }
 
 /** Like {@link escapeControls}, but keeps newlines. */
@@ -27,11 +33,16 @@ export function alignColumns(rows: readonly (readonly string[])[]): string[] {
   const cells = rows.map((row) => row.map(escapeControls))
   const widths: number[] = []
   for (const row of cells)
-    for (const [index, cell] of row.entries()) widths[index] = Math.max(widths[index] ?? 0, cell.length)
+    for (const [index, cell] of row.entries())
+      widths[index] = Math.max(widths[index] ?? 0, countCodePoints(cell))
   return cells.map((row) =>
     row
-      .map((cell, index) => cell.padEnd(widths[index] ?? 0))
+      .map((cell, index) => cell + ' '.repeat((widths[index] ?? 0) - countCodePoints(cell)))
       .join('  ')
       .trimEnd(),
   )
+}
+
+function countCodePoints(text: string): number {
+  return [...text].length
 }

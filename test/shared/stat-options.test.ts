@@ -3,8 +3,8 @@ import { assertImportFollowsLink } from '../helpers/linked-module.ts'
 import { describeIf } from '../helpers/skip.ts'
 
 const ACTIONS = {
-  'a command has examined its stdout': `import { completeFileWrites } from '$src/../packages/shared/src/stdout.ts'
-    completeFileWrites()`,
+  'a command has examined its stdout': `import { watchOutput } from '$src/cli/output.ts'
+    watchOutput()`,
   'the log was directed to stdout': `import { zsys } from '$src/index.ts'
     zsys.setLogstream('stdout')`,
   'a bind has found an old ipc:// file': `import { Pull } from '$src/index.ts'

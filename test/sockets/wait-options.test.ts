@@ -22,7 +22,7 @@ const misspelt = { timout: 100 } as object
 const refusal = {
   name: 'TypeError',
   code: 'ERR_INVALID_ARG_VALUE',
-  message: 'The "options.timout" argument is not an option of this call; valid options: timeout, signal',
+  message: `The "options" argument has no option 'timout'; did you mean 'timeout'?`,
 }
 
 describe('per-call options', () => {

@@ -8,7 +8,7 @@ import {
 } from '../../certificates/metadata.ts'
 import { sizeOf } from '../../common/arguments.ts'
 import { invalidType, invalidValue } from '../../common/errors.ts'
-import { checkAwaited, checkObject } from '../../common/options.ts'
+import { checkAwaited } from '../../common/options.ts'
 
 /** The metadata of a certificate, as an object or as an iterable of entries, such as a Map. */
 export type CertificateMetadata = Readonly<Record<string, string>> | Iterable<readonly [string, string]>
@@ -43,14 +43,5 @@ export function toMetadata(value: unknown): Metadata {
 
 export function checkBoolean(name: string, value: unknown): boolean {
   if (typeof value !== 'boolean') throw invalidType(name, 'a boolean', value)
-  return value
-}
-
-/** Validates an options object. Unknown names are rejected, so that a typo cannot weaken security. */
-export function checkOptions<Options extends object>(value: Options, names: readonly string[]): Options {
-  checkObject('options', value)
-  const unknown = Object.keys(value).find((name) => !names.includes(name))
-  if (unknown !== undefined)
-    throw invalidValue('options', `has an unknown option; valid options: ${names.join(', ')}`)
   return value
 }

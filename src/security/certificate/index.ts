@@ -4,8 +4,9 @@ import { decodeKey } from '../../certificates/curve-keys.ts'
 import { checkCertificatePath, SECRET_SUFFIX } from '../../certificates/file.ts'
 import { type CertificateContent, formatPublicFile, formatSecretFile } from '../../certificates/text.ts'
 import { illegalConstructor, invalidValue } from '../../common/errors.ts'
+import { checkOptionNames } from '../../common/options.ts'
 import { curveKeypair, curvePublic } from '../../zmq/curve.ts'
-import { type CertificateMetadata, checkBoolean, checkKey, checkOptions, toMetadata } from './arguments.ts'
+import { type CertificateMetadata, checkBoolean, checkKey, toMetadata } from './arguments.ts'
 import { loadCertificate, writeFiles, writeNewFiles } from './files.ts'
 
 export type { CertificateMetadata } from './arguments.ts'
@@ -97,7 +98,7 @@ export class Certificate {
    * @throws {@link CzmqError} `ENOTSUP` when libzmq was built without CURVE.
    */
   static generate(options: CertificateOptions = {}): Certificate {
-    const metadata = toMetadata(checkOptions(options, ['metadata']).metadata)
+    const metadata = toMetadata(checkOptionNames('options', options, ['metadata']).metadata)
     return createCertificate({ ...curveKeypair(), metadata })
   }
 
@@ -109,7 +110,11 @@ export class Certificate {
    * @throws {@link CzmqError} `ENOTSUP` when there is a secret key and libzmq was built without CURVE.
    */
   static fromKeys(keys: CertificateKeys): Certificate {
-    const { publicKey, secretKey, metadata } = checkOptions(keys, ['publicKey', 'secretKey', 'metadata'])
+    const { publicKey, secretKey, metadata } = checkOptionNames('keys', keys, [
+      'publicKey',
+      'secretKey',
+      'metadata',
+    ])
     const secret = secretKey === undefined || secretKey === null ? null : checkKey('secretKey', secretKey)
     const known =
       publicKey === undefined && secret !== null ? curvePublic(secret) : checkKey('publicKey', publicKey)
@@ -132,7 +137,7 @@ export class Certificate {
    */
   static async load(path: string, options: CertificateLoadOptions = {}): Promise<Certificate> {
     const checked = checkCertificatePath('path', path)
-    const { secret, allowExposed } = checkOptions(options, ['secret', 'allowExposed'])
+    const { secret, allowExposed } = checkOptionNames('options', options, ['secret', 'allowExposed'])
     const content = await loadCertificate(checked, {
       secret: checkBoolean('options.secret', secret ?? true),
       refuseExposed: !checkBoolean('options.allowExposed', allowExposed ?? false),
@@ -191,7 +196,7 @@ export class Certificate {
    *   `overwrite` is false and a file exists. After an error, the files are unchanged.
    */
   async save(path: string, options: CertificateSaveOptions = {}): Promise<void> {
-    const { overwrite = true } = checkOptions(options, ['overwrite'])
+    const { overwrite = true } = checkOptionNames('options', options, ['overwrite'])
     const write = checkBoolean('options.overwrite', overwrite) ? writeFiles : writeNewFiles
     await write(toFiles(this, checkCertificatePath('path', path)))
   }

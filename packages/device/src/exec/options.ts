@@ -1,5 +1,5 @@
 import { Cancelled } from '../target/errors.ts'
-import { refusePromise } from '../target/names.ts'
+import { checkNames } from '../target/names.ts'
 import { originOf, type Secret } from '../target/secret.ts'
 
 /** The options of `exec()`. */
@@ -95,7 +95,6 @@ export function isData(value: unknown): value is string | Uint8Array {
 export function checkExec(command: unknown, options: ExecOptions): void {
   if (typeof command !== 'string') throw new TypeError(`The command is ${typeof command}, not a string`)
   checkTypes(options)
-  refusePromise('option of exec()', options)
   const { cwd, env = {}, sudo, shell, timeout = 1, maxOutput = 1, signal } = options
   for (const [name, value] of Object.entries({ 'The command': command, cwd, sudo, shell }))
     if (typeof value === 'string') checkArgument(name, value)
@@ -117,14 +116,10 @@ export function checkExec(command: unknown, options: ExecOptions): void {
 function checkTypes(options: ExecOptions): void {
   if (Object(options) !== options || Array.isArray(options))
     throw new TypeError('The options of exec() must be an object. Write arguments into the command')
-  const expectations = new Map(Object.entries(EXPECTATIONS))
+  checkNames('exec()', options, Object.keys(EXPECTATIONS))
   for (const [name, value] of Object.entries(options)) {
-    const [description, test] = expectations.get(name) ?? []
-    if (value === undefined || test?.(value)) continue
-    if (description !== undefined) throw new TypeError(`${name} must be ${description}`)
-    throw new TypeError(
-      `${JSON.stringify(name)} is not an option of exec(). Valid names: ${[...expectations.keys()].join(', ')}`,
-    )
+    const [description, test] = EXPECTATIONS[name as keyof ExecOptions]
+    if (value !== undefined && !test(value)) throw new TypeError(`${name} must be ${description}`)
   }
 }
 

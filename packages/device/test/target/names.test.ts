@@ -31,10 +31,10 @@ describe('option validation', () => {
     it(`refuses a misspelt name: ${title}`, () =>
       rejects(async () => call({ [written]: 1 } as never), {
         name: 'TypeError',
-        message: new RegExp(`^"${written}" is not a known .*\\. Write ${meant}$`),
+        message: new RegExp(` has no option '${written}'; did you mean '${meant}'\\?$`),
       }))
 
-  const PROMISE_ERROR = { name: 'TypeError', message: /^A promise .* Add await$/ }
+  const PROMISE_ERROR = { name: 'TypeError', message: / was given a promise: await it$/ }
   for (const [title, [call]] of Object.entries(calls).filter(([title]) => !/target|host/.test(title)))
     it(`refuses a promise in the place of the options: ${title}`, () =>
       rejects(async () => call(Promise.resolve({}) as never), PROMISE_ERROR))
@@ -46,17 +46,23 @@ describe('option validation', () => {
     rejects(host.download('a', 'b', { inPlace: true }), { name: 'TypeError', message: /Remove the option/ }))
 
   it('throws a TypeError for a misspelt url', () =>
-    throws(() => device({ URL: url } as never), { name: 'TypeError', message: /^"URL" .* Write url$/ }))
+    throws(() => device({ URL: url } as never), {
+      name: 'TypeError',
+      message: /'URL'; did you mean 'url'\?$/,
+    }))
 
   it('rejects a string in place of the options object', () =>
     rejects(host.backup('hide' as never), /Pass an object/))
 
   it('names an unknown field without its value', () =>
-    throws(() => device({ url, rack: 'tulip' } as never), /^TypeError: "rack" (?!.*tulip).*Valid names: url/))
+    throws(
+      () => device({ url, rack: 'tulip' } as never),
+      /^TypeError: (?!.*tulip).*'rack'\. Use only these: url/,
+    ))
 
   it('runs a command once its unknown option is removed, and as the callback of map', () =>
     withScript(fixedScript('r1#', { a: 'b' }), {}, async ({ host }) => {
-      await rejects(host('a', { dryRun: true } as never), /"dryRun" .* Remove it/)
+      await rejects(host('a', { dryRun: true } as never), /'dryRun'\. Use only these/)
       equal(await host('a', {}), 'b')
       equal((await Promise.all(['a', 'a'].map(host as never))).join(), 'b,b')
     }))

@@ -7,7 +7,7 @@ describeEngines('options without keys', { count: 1 }, (engines) => {
 
   it('are refused if they are a promise, and apply once it is awaited', async () => {
     const options = Promise.resolve({ args: [100] })
-    const message = /^TypeError: The options are a promise\. Await it first$/
+    const message = /^TypeError: This call was given a promise: await it$/
     throws(() => engines().map(scale, [1], options as never), message)
     throws(() => engines().where(options as never), message)
     throws(() => engines().with(options as never), message)
@@ -24,7 +24,7 @@ describeEngines('options without keys', { count: 1 }, (engines) => {
     const { signal } = controller
     controller.abort()
 
-    const message = /^TypeError: .* Pass it as \{ signal \}$/
+    const message = /^TypeError: .* pass \{ signal \}$/
     throws(() => engines().with(signal as never), message)
     throws(() => engines().map(scale, [1], signal as never), message)
     await rejects((engines().at(0) as Engine).idle(signal as never), message)

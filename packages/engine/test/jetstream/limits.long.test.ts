@@ -84,10 +84,10 @@ describeNats('JetStreamQueue edge cases', (nats) => {
     await rejects(queue.map(twice, [1, 5], { id: 'a' }).toArray(), /its item 1 is different\. Use a new id/)
     await rejects(async () => queue.map(twice, [1], {} as never).toArray(), /\bid\b/)
     await rejects(queue.submit(twice, [5, 2], { id: 'a' }), /its item 0 is different/)
-    throws(() => queue.map(twice, [1], { id: 'b', retry: 0 } as never), /no option retry/)
-    throws(() => queue.results('a', { order: false } as never), /no option order/)
-    await rejects(queue.serve(engines, { grase: 1 } as never), /no option grase/)
-    await rejects(nats().open({ server: 'x' } as never), /no option server/)
+    throws(() => queue.map(twice, [1], { id: 'b', retry: 0 } as never), /no option 'retry'/)
+    throws(() => queue.results('a', { order: false } as never), /no option 'order'/)
+    await rejects(queue.serve(engines, { grase: 1 } as never), /no option 'grase'/)
+    await rejects(nats().open({ server: 'x' } as never), /no option 'server'/)
   })
 
   it('takes an object with another order of keys for a different item', async () => {

@@ -15,11 +15,11 @@ describeNats('a promise in the place of options', (nats) => {
 
   it('is refused by the methods of a queue', async () => {
     await using queue = await nats().open()
-    await rejects(queue.serve(new Engines(), promise), /^TypeError: The options are a promise/)
+    await rejects(queue.serve(new Engines(), promise), /^TypeError: This call was given a promise/)
     await rejects(
       queue.submit((item: number) => item, [1], promise),
-      /^TypeError: The options are a promise/,
+      /^TypeError: This call was given a promise/,
     )
-    throws(() => queue.results('a', promise), /^TypeError: The options are a promise/)
+    throws(() => queue.results('a', promise), /^TypeError: This call was given a promise/)
   })
 })

@@ -166,7 +166,7 @@ describeWith(missingPrerequisite ?? 'sshd', missingPrerequisite === null, 'Engin
     }
 
     const message = await findUsedPort({ ...twoPorts.ssh, port }).then(String, String)
-    match(message, /^TypeError: .*There is no option port/)
+    match(message, /^TypeError: .*has no option 'port'/)
 
     const example = /such as \{ args: (\[.*\]) \}$/.exec(message)?.[1] ?? '[]'
     const args: string[] = JSON.parse(example.replaceAll("'", '"').replace('2222', String(port)))

@@ -71,7 +71,7 @@ describe('per-call options', () => {
     const signal = new AbortController().signal as object
     await assert.rejects(subscriber.receive(signal), { code: 'ERR_INVALID_ARG_VALUE' })
     await assert.rejects(open(new Request()).receive({ timeout: 0, routingId: 1 } as object), {
-      message: /"options.routingId"/,
+      message: /no option 'routingId'/,
     })
   })
 

@@ -2,7 +2,7 @@ import type { Pointer } from '../raw/types.ts'
 
 /** Remembers the options of each socket that libzmq cannot report. */
 
-type UnreadableOption = 'tcpAcceptFilter' | 'probeRouter'
+type UnreadableOption = 'tcpAcceptFilter' | 'probeRouter' | 'emptyZapDomain'
 
 const optionsBySocket = new Map<Pointer, Set<UnreadableOption>>()
 

@@ -1,8 +1,10 @@
+import { refuseMissingSettings } from '../guards/endpoint-security.ts'
 import { failure } from '../guards/failure.ts'
 import { adopt, isHandle, onDestroy, pointerOf } from '../handles/handle.ts'
 import { newZauth } from '../raw/compat/zauth.ts'
 import { contextOf, findOwningContext } from '../raw/compat/zctx-state.ts'
-import type { AgentSetup } from '../raw/threads/zap-commands.ts'
+import type { ZapAgent } from '../raw/threads/zap-agent.ts'
+import type { AgentSetting, AgentSetup } from '../raw/threads/zap-commands.ts'
 import { type Zctx, zctxKind } from '../zctx/kind.ts'
 import { type Zauth, zauthKind } from './kind.ts'
 
@@ -20,11 +22,22 @@ const authenticatorsOfBorrowed = new Set<Zauth>()
 /** Starts the authenticator of a context. The caller owns the result. */
 export function open(context: Zctx, setup?: AgentSetup): Zauth {
   const owner = pointerOf(zctxKind, context, 'context')
+  if (setup) refuseMissingSettings(contextOf(owner).underlying, setup.settings)
   const pointer = newZauth(owner, setup)
   if (!pointer) throw failure('zauth_new')
   const self = adopt(zauthKind, pointer, context)
   keepAlive(self, context)
   return self
+}
+
+/**
+ * Changes a setting of an authenticator.
+ *
+ * @throws {@link CzmqError} `ENOTSUP` if the setting would miss the endpoints that it is meant for.
+ */
+export function configure(agent: ZapAgent, setting: AgentSetting): void {
+  refuseMissingSettings(agent.context, [setting])
+  agent.execute(setting)
 }
 
 function keepAlive(self: Zauth, context: Zctx): void {

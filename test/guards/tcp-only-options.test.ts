@@ -1,27 +1,20 @@
 import assert from 'node:assert/strict'
-import { C } from '../../src/index.ts'
-import { runCode } from '../helpers/child.ts'
+import { C, Pull, Push } from '../../src/index.ts'
 import { describeIf } from '../helpers/skip.ts'
 
 describeIf('WebSockets in libzmq', C.zmq_has('WS') === 1)('tcpAcceptFilter and socksProxy', () => {
-  it('do not apply to ws://, and cause one warning each', async () => {
-    const { stdout, stderr } = await runCode(`
-      import { Pull, Push } from '$src/index.ts'
-      process.on('warning', ({ code, message }) => code === 'CZMQ_TCP_ONLY' && console.log(message.split(' ')[1]))
-      const notAProxy = new Pull()
-      const socksProxy = new URL(await notAProxy.bind('tcp://127.0.0.1:*')).host
-      const options = { tcpAcceptFilter: '127.0.0.2', socksProxy }
-      for (const step of ['unset', 'set', 'again']) {
-        const [pull, push] = [new Pull(options), new Push(options)]
-        await pull.bind('tcp://127.0.0.1:*')
-        if (step === 'unset') pull.tcpAcceptFilter = push.socksProxy = null
-        push.connect(await pull.bind('ws://127.0.0.1:*'))
-        await push.send(step)
-        const message = await pull.receive()
-        await new Promise(setImmediate)
-        console.log(String(message))
-        for (const each of [pull, push]) each.close()
-      }`)
-    assert.equal(stdout, 'unset\ntcpAcceptFilter\nsocksProxy\nset\nagain\n', stderr)
+  it('refuse ws:// until they are unset', async () => {
+    using pull = new Pull({ tcpAcceptFilter: '127.0.0.2' })
+    await assert.rejects(pull.bind('ws://127.0.0.1:*'), { code: 'ENOTSUP', message: /tcpAcceptFilter/ })
+    assert.equal(pull.lastEndpoint, null)
+    pull.tcpAcceptFilter = null
+    const address = await pull.bind('ws://127.0.0.1:*')
+
+    using push = new Push({ socksProxy: new URL(address).host })
+    assert.throws(() => push.connect(address), { code: 'ENOTSUP', message: /socksProxy|SOCKS/ })
+    push.socksProxy = null
+    push.connect(address)
+    await push.send('direct')
+    assert.equal(String(await pull.receive()), 'direct')
   })
 })

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { connect } from 'node:net'
 import {
   Authenticator,
   C,
@@ -14,6 +13,7 @@ import {
   zctx,
   zgossip,
   zmq,
+  zproxy,
   zsocket,
 } from '../../src/index.ts'
 import { describePatched } from '../helpers/patched.ts'
@@ -23,6 +23,10 @@ const ANY = 'tcp://127.0.0.1:*'
 const ZAP = 'inproc://zeromq.zap.01'
 const SECRET_KEY = service.secretKey ?? ''
 const CURVE = { curveServer: true, curveSecretKey: SECRET_KEY }
+
+const refusal = (message: RegExp) => ({ code: 'ENOTSUP', message })
+const OTHER_CONTEXT = refusal(/open to any client.*another context.*zctx\.global/)
+const NO_DOMAIN = refusal(/allow and deny skip a socket without a zapDomain/)
 
 describe('a restriction that does not reach a socket', () => {
   let scene: Scene
@@ -59,16 +63,11 @@ describe('a restriction that does not reach a socket', () => {
       'the authenticator': ({ context }) => new Authenticator({ context, deny: '127.0.0.1' }),
     }
     for (const [name, restrict] of Object.entries(restrictions))
-      it(`warns that a Stream ignores ${name}, and leaves it open`, async () => {
+      it(`refuses to bind a Stream, which ignores ${name}`, () => {
         using server = new Stream({ context: scene.context, zapDomain: 'shop' })
         restrict(server)
-        const address = server.bindSync(ANY)
-        assertWarnedOnce(address, new RegExp(`a STREAM socket ignores ${name}`))
-        connect(Number(new URL(address).port), '127.0.0.1')
-          .end('clear')
-          .resume()
-        await server.receive()
-        assert.equal(String((await server.receive())[1]), 'clear')
+        assert.throws(() => server.bindSync(ANY), refusal(new RegExp(`a STREAM socket ignores ${name}`)))
+        assert.equal(server.lastEndpoint, null)
       })
 
     it('is quiet for a Stream without security options', () => {
@@ -80,18 +79,63 @@ describe('a restriction that does not reach a socket', () => {
     describePatched('over UDP', () => {
       const ANY_UDP = 'udp://127.0.0.1:*'
       for (const Type of [Dish, Datagram])
-        it(`warns if a ${Type.name} binds`, async () => {
+        it(`throws if a ${Type.name} binds`, async () => {
           using server = new Type(CURVE)
-          assertWarnedOnce(await server.bind(ANY_UDP), /its transport ignores CURVE/)
+          await assert.rejects(server.bind(ANY_UDP), refusal(/its transport ignores CURVE/))
         })
 
-      it('warns if a Radio connects', async () => {
+      it('throws if a Radio connects', async () => {
         using dish = new Dish()
         using radio = new Radio(CURVE)
         const address = await dish.bind(ANY_UDP)
-        radio.connect(address)
-        assertWarnedOnce(address, /its transport ignores CURVE/)
+        assert.throws(() => radio.connect(address), refusal(/its transport ignores CURVE/))
       })
+    })
+  })
+
+  describe('because the socket has no domain', () => {
+    it('refuses bind until the socket has a domain, or an empty one', async () => {
+      new Authenticator({ context: scene.context, allow: '192.0.2.7' })
+      const [guarded, open] = [scene.pull(), scene.pull()]
+      for (const each of [guarded, open]) assert.throws(() => each.bindSync(ANY), NO_DOMAIN)
+      guarded.zapDomain = 'global'
+      assert.throws(() => Object.assign(guarded, { zapDomain: '' }), /cannot be unset/)
+      open.zapDomain = ''
+      assert.equal(await statusAt(greet(scene.push(), guarded.bindSync(ANY))), 400)
+      greet(scene.push(), open.bindSync(ANY))
+      await assertGreeted(open)
+    })
+
+    it('refuses a first rule that would protect no endpoint, and does not apply it', async () => {
+      scene.pull().bindSync(ANY)
+      assert.throws(() => new Authenticator({ context: scene.context, deny: '127.0.0.1' }), NO_DOMAIN)
+      const authenticator = new Authenticator({ context: scene.context })
+      assert.throws(() => authenticator.allow('192.0.2.7'), NO_DOMAIN)
+
+      const server = scene.pull({ zapDomain: 'shop' })
+      const address = server.bindSync(ANY)
+      greet(scene.push(), address)
+      await assertGreeted(server)
+      authenticator.deny('127.0.0.1')
+      assert.equal(await statusAt(greet(scene.push(), address)), 400)
+    })
+
+    it('takes an empty domain from zsocket, zproxy and gossip', () => {
+      using global = zauth.new(zctx.global())
+      zauth.deny(global, '192.0.2.7')
+      using socket = zsocket.new(zctx.global(), zmq.PULL)
+      using proxy = zproxy.new()
+      using node = zgossip.new()
+      const binds = [
+        () => zsocket.bind(socket, 'tcp://127.0.0.1:0'),
+        () => zproxy.frontend(proxy, zmq.PULL, 'tcp://127.0.0.1:0'),
+        () => zgossip.bind(node, 'tcp://127.0.0.1:0'),
+      ]
+      for (const bind of binds) assert.throws(bind, NO_DOMAIN)
+      zsocket.setZapDomain(socket, '')
+      zproxy.domain(proxy, 'frontend', '')
+      zgossip.zapDomain(node, '')
+      for (const bind of binds) assert.ok(bind() > 0)
     })
   })
 
@@ -100,27 +144,49 @@ describe('a restriction that does not reach a socket', () => {
       zauth: () => zauth.configureCurve(zauth.new(other.handle), '*', [ada.publicKey]),
       options: () => new Authenticator({ context: other, curve: [ada] }),
       handler: () => new Authenticator({ context: other, curve: '*' }).use(() => ({ status: 400 })),
-      addresses: () => zauth.deny(zauth.new(other.handle), '127.0.0.1'),
     }
-    for (const [name, start] of Object.entries(starters))
-      for (const order of ['before', 'after'])
-        it(`warns once, and accepts any key, with ${name} ${order} the bind`, async () => {
-          if (order === 'before') start()
-          const server = scene.pull(CURVE)
-          const address = server.bindSync(ANY)
-          server.bindSync(ANY)
-          if (order === 'after') start()
-          assertWarnedOnce(address, /accepts any client.*another context.*zctx\.global/)
-          assert.equal(await statusAt(scene.connect(address, guest)), 200)
-        })
+    for (const [name, start] of Object.entries(starters)) {
+      it(`refuses bind after ${name}, until the server's context allows any key`, async () => {
+        start()
+        const server = scene.pull(CURVE)
+        assert.throws(() => server.bindSync(ANY), OTHER_CONTEXT)
+        new Authenticator({ context: scene.context, curve: '*' })
+        assert.equal(await statusAt(scene.connect(server.bindSync(ANY), guest)), 200)
+      })
 
-    it('warns with zgossip', () => {
+      it(`refuses ${name} after bind`, () => {
+        scene.pull(CURVE).bindSync(ANY)
+        assert.throws(start, OTHER_CONTEXT)
+      })
+
+      it(`allows ${name} after bind if the server's context has had an authenticator`, () => {
+        scene.pull(CURVE).bindSync(ANY)
+        new Authenticator({ context: scene.context }).close()
+        start()
+        assert.deepEqual(warnings(), [])
+      })
+    }
+
+    it('allows a new authenticator and a ban, and leaves the server open', async () => {
+      const address = scene.pull(CURVE).bindSync(ANY)
+      new Authenticator({ context: other }).deny('192.0.2.7')
+      assert.equal(await statusAt(scene.connect(address, guest)), 200)
+    })
+
+    it('does not apply a setting that it refuses', async () => {
+      const authenticator = new Authenticator({ context: other, curve: '*' })
+      const open = scene.pull(CURVE).bindSync(ANY)
+      assert.throws(() => authenticator.curve([ada]), OTHER_CONTEXT)
+      const own = scene.pull({ ...CURVE, context: other }).bindSync(ANY)
+      for (const each of [open, own]) assert.equal(await statusAt(scene.connect(each, guest)), 200)
+    })
+
+    it('refuses to bind a gossip node', () => {
       new Authenticator({ context: other, curve: [ada] })
       using node = zgossip.new()
       zgossip.setPublickey(node, service.publicKey)
       zgossip.setSecretkey(node, SECRET_KEY)
-      zgossip.bind(node, ANY)
-      assertWarnedOnce(ANY, /accepts any client/)
+      assert.throws(() => zgossip.bind(node, ANY), OTHER_CONTEXT)
     })
 
     it('warns of a PLAIN server, whose client retries until the context has an authenticator', async () => {
@@ -128,7 +194,7 @@ describe('a restriction that does not reach a socket', () => {
       new Authenticator({ context: other, plain })
       const server = scene.pull({ plainServer: true })
       const address = server.bindSync(ANY)
-      assertWarnedOnce(address, /accepts no client/)
+      assertWarnedOnce(address, /open to no client/)
       const client = greet(scene.push({ plainUsername: 'ada', plainPassword: 'secret' }), address)
       await new Promise((resolve) => client.events.once('disconnect', resolve))
       new Authenticator({ context: scene.context, plain })
@@ -137,7 +203,7 @@ describe('a restriction that does not reach a socket', () => {
 
     it('lets a listener of the warning close the socket', () => {
       new Authenticator({ context: other, curve: [ada] })
-      const server = scene.pull(CURVE)
+      const server = scene.pull({ ...CURVE, zapDomain: 'shop', zapEnforceDomain: true })
       process.once('warning', () => server.close())
       assertWarnedOnce(server.bindSync(ANY), /another context/)
       assert.ok(server.closed)

@@ -26,7 +26,7 @@ export function setOptions(socket: Pointer, options: AgentSecurityOptions): void
   ] as const
   if (plainServer) setOption(socket, zmq.PLAIN_SERVER, encodeInt32(1))
   if (curveServer) setOption(socket, zmq.CURVE_SERVER, encodeInt32(1))
-  for (const [option, value] of texts) if (value !== undefined) setOption(socket, option, Buffer.from(value))
+  for (const [option, value] of texts) if (value) setOption(socket, option, Buffer.from(value))
 }
 
 function encodeInt32(value: number): Uint8Array {

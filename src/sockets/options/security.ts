@@ -102,7 +102,7 @@ export interface SecurityOptions {
   gssapiServicePrincipalNameType: PrincipalNameType
   /**
    * The ZAP domain that is passed to the authenticator, up to 255 bytes; `null` by default; it cannot be
-   * unset.
+   * unset. `''` marks a socket that is meant to be open in spite of the authenticator's address rules.
    *
    * C: `ZMQ_ZAP_DOMAIN`
    */

@@ -10,7 +10,7 @@ import { type Zauth, zauthKind } from './kind.ts'
 
 /**
  * Keeps each authenticator alive as long as the handle that owns its ZeroMQ context. If the
- * authenticator were garbage-collected, the context would accept every client.
+ * authenticator were garbage-collected, the context would accept every client, or none.
  */
 const authenticatorsByContext = new WeakMap<Zctx, Zauth>()
 /**

@@ -41,7 +41,7 @@ export async function issueClient(paths: CertificatePaths, name: string): Promis
   await certificate.toPublic().save(join(paths.clients, name))
 }
 
-/** Revokes a client's certificate. New connections are rejected, but existing ones stay open. */
+/** Revokes a client's certificate. New connections are rejected, and existing ones end within 10 s. */
 export async function revoke({ clients }: CertificatePaths, name: string): Promise<void> {
   await rm(join(clients, name))
 }

@@ -67,6 +67,7 @@ describePatched('a connected client whose key is removed', () => {
     const client = await admit(server, await server.bind('tcp://127.0.0.1:*'))
     authenticator.curve(null)
     await assertDisconnected(client)
+    assert.equal(await statusAt(client), 400)
   })
 
   it('stays connected with disconnectRemoved: false, or while its file is unreadable', async () => {

@@ -3,6 +3,7 @@ import {
   Certificate,
   Context,
   type CurveServerOptions,
+  type CzmqError,
   curveClient,
   curveServer,
   Pull,
@@ -82,8 +83,12 @@ export class Scene {
 export function greet(client: Push, address: string): Push {
   client.events
   client.connect(address)
-  // This fails if the client has been rejected already. Otherwise, assertGreeted notices a loss
-  client.trySend('hello')
+  try {
+    client.trySend('hello')
+  } catch (error) {
+    // The client may have been rejected already
+    if ((error as CzmqError).code !== 'EACCES') throw error
+  }
   return client
 }
 

@@ -120,7 +120,8 @@ describe('zauth lifecycle:', () => {
       }`,
       { execArgv: ['--expose-gc'] },
     )
-    assert.deepEqual({ stdout, stderr }, { stdout: '4\n3\n1\n', stderr: '' })
+    // The global context remains, and so does one whose address was taken
+    assert.deepEqual({ stdout, stderr }, { stdout: '4\n3\n2\n', stderr: '' })
   })
 
   it('C.zauth_new returns NULL for a second zauth; C.zctx_destroy destroys the first', () => {

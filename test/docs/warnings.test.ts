@@ -5,7 +5,7 @@ import { pageText } from './blocks.ts'
 import { files, ROOT } from './files.ts'
 
 /** Names of environment variables that look like codes. */
-const VARIABLES = ['CZMQ_EVENT_LOOP', 'CZMQ_REMOTE_NAMESERVER']
+const VARIABLES = ['CZMQ_EVENT_LOOP', 'CZMQ_REMOTE_NAMESERVER', 'CZMQ_REMOTE_RULES']
 /** Matches a call of `process.emitWarning`, up to the line that closes it. */
 const EMITTING_CALL = /^( *).*process\.emitWarning\((?:.*\)$|[\s\S]*?^\1[})])/gm
 

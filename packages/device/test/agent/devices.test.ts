@@ -101,9 +101,12 @@ describe('devices used through an agent', () => {
     })
   })
 
-  it('reject save() after configure() got an unclear reply', async () => {
-    await captureWarnings(() => sw7.configure('odd'))
-    await rejects(sw7.save(), /Nothing was saved/)
+  it('fail a change after a likely refusal, unless the reply is a remark', async () => {
+    await captureWarnings(() =>
+      rejects(sw7.configure('odd', { save: true }), { name: 'CommandFailed', message: /nothing was saved/ }),
+    )
+    const [reply] = await sw7.configure('odd', { remarks: [/^% The moon is full/] })
+    equal(reply?.ok, true)
   })
 
   it('can be configured remotely', async () => {

@@ -12,7 +12,6 @@ describe('czmq-device', () => {
   const { path, remove } = testFolder()
   let box: Box
   let session = ''
-  let shownSecret = 'Tulip'
   before(async () => {
     const leave = (talk: CommandContext) => {
       talk.prompt = 'r1#'
@@ -34,7 +33,6 @@ describe('czmq-device', () => {
         odd: ({ say }) => say('The moon is full\r\n'),
         show: ({ say }, what) => {
           if (what === 'running-config') return say('enable password Tulip\r\nend\r\n')
-          if (what === '| grep .') return say(`set password ENC ${shownSecret}\r\nend\r\n`)
           return say(`${session || 'other'} pendingCommitTimer\r\n`)
         },
       },
@@ -93,19 +91,29 @@ describe('czmq-device', () => {
   })
 
   it('backup keeps the last file if the account may not read secrets, except with --secrets partial', async () => {
-    const args = ['backup', join(path, 'firewalls'), '-i', hosts('fortios')]
-    const read = () => readFileSync(join(path, 'firewalls/r0'), 'utf8')
-    await czmqDevice(args)
+    let shownSecret = 'Tulip'
+    const firewall = await startBox({
+      prompt: 'fw1 # ',
+      commands: { show: ({ say }) => say(`set password ENC ${shownSecret}\r\nend\r\n`) },
+    })
+    try {
+      const inventory = file('firewalls.csv', `name,url\nfw1,telnet://127.0.0.1:${firewall.port}/fortios\n`)
+      const args = ['backup', join(path, 'firewalls'), '-i', inventory]
+      const read = () => readFileSync(join(path, 'firewalls/fw1'), 'utf8')
+      equal((await czmqDevice(args)).code, 0)
 
-    shownSecret = 'XXXX'
-    const { code, err } = await czmqDevice(args)
-    equal(code, 1)
-    match(err, /leaves secrets out.*--secrets partial/)
-    match(read(), /Tulip/)
+      shownSecret = 'XXXX'
+      const { code, err } = await czmqDevice(args)
+      equal(code, 1)
+      match(err, /leaves secrets out.*--secrets partial/)
+      match(read(), /Tulip/)
 
-    const partial = await czmqDevice([...args, '--secrets', 'partial'])
-    deepEqual([partial.code, partial.err], [0, ''])
-    match(read(), /XXXX/)
+      const partial = await czmqDevice([...args, '--secrets', 'partial'])
+      deepEqual([partial.code, partial.err], [0, ''])
+      match(read(), /XXXX/)
+    } finally {
+      await firewall.stop()
+    }
   })
 
   it('warns if a program exits while its session holds a trial commit', async () => {

@@ -122,7 +122,7 @@ describe('template', () => {
       deepEqual(template(save(content, `${index}.txt`))({ port: 'Gi0/1' }), lines)
     throws(
       () => template(save(Buffer.from('Z\xFCrich', 'latin1'), 'latin.txt')),
-      invalidTemplateError(/latin\.txt.*save it as UTF-8/),
+      invalidTemplateError(/latin\.txt.*line 1 .*save the file as UTF-8/),
     )
     throws(
       () => template(join(folder.path, 'none.txt')),

@@ -26,7 +26,9 @@ function findMismatches(folder: string, platform: string): Promise<string[]> {
   let output = ''
   const sign = findDriver(platform).name === 'vyos' ? '>' : '#'
   const script = { prompt: `device-under-test${sign}`, reply: () => output }
-  return withScript(script, { driver: platform }, async ({ host }) => {
+  // The fake device is not a shell, so it cannot report the exit statuses that the driver linux needs
+  const driver = platform === 'linux' ? 'common' : platform
+  return withScript(script, { driver, platform }, async ({ host }) => {
     await host.open()
     const problems: string[] = []
     for (const [command = '', name = ''] of recordedOutputs(folder)) {

@@ -119,7 +119,6 @@ describe('czmq push with undelivered messages', () => {
 
     for (const [type, status] of [
       ['push', 1],
-      ['pub', 0],
       ['push --linger 0', 0],
     ] as const)
       it(`exits ${type} with ${status} if its only peer has the wrong type`, async () => {
@@ -127,6 +126,15 @@ describe('czmq push with undelivered messages', () => {
         reveal()
         assert.equal((await command.ended()).code, status, command.stderr)
       })
+
+    it("stops a pub whose only peer has the wrong type, except with a system's libzmq", async () => {
+      // The sends before the handshake succeed, so there must be more than fit into that time
+      const count = isPatched ? '1000000000' : '5000'
+      const { command, reveal } = await startWithWrongPeer('pub', '-m', 'x', '-n', count)
+      reveal()
+      assert.equal((await command.ended()).code, isPatched ? 1 : 0, command.stderr)
+      if (isPatched) assert.match(command.stderr, /the handshake.* failed/)
+    })
 
     it('fails if one of two peers has the wrong type, and messages were queued for it', async () => {
       using receiver = new Pull({ receiveTimeout: 30_000 })

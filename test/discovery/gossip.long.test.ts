@@ -81,15 +81,12 @@ describe('Gossip', () => {
   it('encrypts, and rejects a peer without keys, after the remedy for a key pair outside keys', async () => {
     const { code, stdout, stderr } = await runChild('test/discovery/children/misplaced-keys.ts')
     assert.equal(code, 0, stderr)
-    const { warning, results } = JSON.parse(stdout)
+    const { refusal, result } = JSON.parse(stdout)
     assert.match(
-      warning,
-      /publicKey, secretKey\. To encrypt, set keys on each node, and pass serverKey to connect/,
+      refusal,
+      /publicKey, secretKey, which Gossip does not support\. To encrypt, set keys on each node, and pass serverKey to connect/,
     )
-    assert.deepEqual(results, [
-      { hasArrived: true, isReadable: true, acceptsAnyPeer: true },
-      { hasArrived: true, isReadable: false, acceptsAnyPeer: false },
-    ])
+    assert.deepEqual(result, { hasArrived: true, isReadable: false, acceptsAnyPeer: false })
   })
 
   it('encrypts its connections with CURVE if keys is set', async () => {
@@ -115,7 +112,7 @@ describe('Gossip', () => {
       { keys: { publicKey: 1 } },
     ])
       assert.throws(() => Reflect.construct(Gossip, [options]), { code: 'ERR_INVALID_ARG_TYPE' })
-    assert.throws(() => new Gossip({ zapDomain: '' }), { code: 'ERR_INVALID_ARG_VALUE' })
+    assert.throws(() => new Gossip({ zapDomain: 'x'.repeat(256) }), { code: 'ERR_INVALID_ARG_VALUE' })
   })
 
   it('closes on asynchronous disposal', async () => {

@@ -166,7 +166,6 @@ describe('zgossip', () => {
     'a key with NUL': [(self) => zgossip.publish(self, 'a\0b', 'x'), misuse],
     'a value that is too large': [(self) => zgossip.publish(self, 'x', 'x'.repeat(2 ** 20 + 1)), misuse],
     'a CURVE key that is none': [(self) => zgossip.setSecretkey(self, 'x'.repeat(39)), misuse],
-    'a domain without a name': [(self) => zgossip.zapDomain(self, ''), misuse],
   }
   it('refuses invalid arguments', () => {
     const self = node()

@@ -1,8 +1,7 @@
-// Gives a Gossip its key pair outside `keys`, and then follows the warning. Prints what others can do in each case.
+// Gives a Gossip its key pair outside `keys`, and then follows the error's advice. Prints what others can do.
 
 import { curveKeyPair, Dealer, Gossip } from '../../../src/index.ts'
 import { Forwarder, mapChunks } from '../../helpers/forwarder.ts'
-import { collectWarnings } from '../../helpers/warnings.ts'
 
 const ANY_PORT = 'tcp://127.0.0.1:0'
 const DEADLINE_MS = 30_000
@@ -21,7 +20,7 @@ async function acceptsAnyPeer(endpoint: string): Promise<boolean> {
 }
 
 /** Sends a value from a node to a hub, through a forwarder that records the bytes. */
-async function exchange(hub: Gossip, node: Gossip, serverKey?: string): Promise<object> {
+async function exchange(hub: Gossip, node: Gossip, serverKey: string): Promise<object> {
   const endpoint = await hub.bind(ANY_PORT)
   const chunks: Buffer[] = []
   const link = new Forwarder(endpoint)
@@ -44,9 +43,11 @@ async function exchange(hub: Gossip, node: Gossip, serverKey?: string): Promise<
   return result
 }
 
-const results: object[] = []
-const [warning] = await collectWarnings(async () => {
-  results.push(await exchange(new Gossip({ name: 'hub', ...keys }), new Gossip()))
-  results.push(await exchange(new Gossip({ keys }), new Gossip({ keys: curveKeyPair() }), keys.publicKey))
-})
-console.log(JSON.stringify({ warning: warning?.message, results }))
+let refusal: string | undefined
+try {
+  new Gossip({ name: 'hub', ...keys }).close()
+} catch (error) {
+  refusal = String(error)
+}
+const result = await exchange(new Gossip({ keys }), new Gossip({ keys: curveKeyPair() }), keys.publicKey)
+console.log(JSON.stringify({ refusal, result }))

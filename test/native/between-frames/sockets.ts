@@ -11,6 +11,8 @@ export const MINUTE_MS = 60_000
 /** Opens a socket that queues up to `limit` messages. A SUB or XSUB is not subscribed yet. */
 export function openSocket(type: TypeName, link: Link, limit: number): Zsock {
   const socket = zsock.new(zmq[type])
+  // Peers leave with unsent messages on purpose
+  zsock.setLinger(socket, 0)
   zsock.setSndhwm(socket, limit)
   zsock.setRcvhwm(socket, limit)
   zsock.setReconnectIvl(socket, RECONNECT_INTERVAL_MS)

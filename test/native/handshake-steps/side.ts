@@ -90,7 +90,12 @@ export class Side {
   /** Sends one message, if the socket accepts it. */
   send(): void {
     const id = `${this.plan.tag}:${this.sent.length}`
-    if (!this.isClosed && this.socket.trySend(framesOf(id))) this.sent.push(id)
+    try {
+      if (!this.isClosed && this.socket.trySend(framesOf(id))) this.sent.push(id)
+    } catch (error) {
+      // A rejected client's sends fail. The outcome shows whether that rejection was right
+      if ((error as { code?: string }).code !== 'EACCES') throw error
+    }
   }
 
   sendFirstMessages(): void {

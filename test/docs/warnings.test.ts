@@ -25,7 +25,7 @@ describe('the table of warnings', () => {
     const calls = sources.match(EMITTING_CALL) ?? []
     assert.ok(calls.length > 20)
     assert.deepEqual(
-      calls.filter((call) => !/\bcode(?:[:,]| })|\((?:warning|text, options)\)/.test(call)),
+      calls.filter((call) => !/\bcode(?:[:,]| })|\((?:warning|text, (?:options|fields))\)/.test(call)),
       [],
     )
   })

@@ -1,5 +1,5 @@
 /** Requests a greeting: `client ADDRESS SERVER CERTIFICATE NAME`. Exits with 1 if the service rejects it. */
-import { curveClient, Request } from 'czmq'
+import { CzmqError, curveClient, Request } from 'czmq'
 
 const [address = '', serverKey = '', certificate = '', name = ''] = process.argv.slice(2)
 const client = new Request({ linger: 0 })
@@ -15,7 +15,9 @@ try {
   await client.send('hello')
   const [answer] = await client.receive({ timeout: 30_000 })
   console.log(`${name}: ${answer}`)
+  client.close()
 } catch (error) {
-  if (!client.closed) throw error
+  // A call can fail with EACCES before the event arrives, which then closes the socket
+  const isRejected = client.closed || (error instanceof CzmqError && error.code === 'EACCES')
+  if (!isRejected) throw error
 }
-client.close()

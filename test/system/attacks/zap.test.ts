@@ -26,9 +26,9 @@ describe('authentication', () => {
     }
   }
 
-  it('is skipped for NULL clients if the socket has no domain', async () => {
+  it('is skipped for NULL clients if the socket has an empty domain', async () => {
     const authenticator = new Authenticator({ context, deny: '127.0.0.1' })
-    assert.equal(await outcome({}), 'handshake')
+    assert.equal(await outcome({ zapDomain: '' }), 'handshake')
     assert.equal(await outcome({ zapDomain: 'x' }), 'handshake:error:auth')
     assert.deepEqual([authenticator.counters.accepted, authenticator.counters.refused], [0, 1])
   })

@@ -48,6 +48,13 @@ for (const { name, options } of TRANSPORTS)
         await album.note()
       })
 
+    it('run if their annotations contain bytes', async () => {
+      const { album, ends } = await serve()
+      await call(album, { annotations: { signature: Buffer.from('ada') } }).save(photos.bytes)
+      await ping(album)
+      assert.equal(ends.length, 1)
+    })
+
     it('can time out, unless maxUnread is raised', async () => {
       const [tight, wide] = [await serve(), await serve(2 * MAX_UNREAD)]
       for (const { album } of [tight, wide]) await album.save(photos.bytes)

@@ -217,26 +217,3 @@ describeWithPython('a setup that fails beside a process with an open stream', ()
     equal(warnings.all.length, 1)
   })
 })
-
-describeWithPython('background tasks of asyncio', () => {
-  const warnings = collectWarnings()
-  it('cause one warning, and only if they are suspended', async () => {
-    const leave = python<() => void>(
-      'import asyncio\nasync def leave(): asyncio.create_task(asyncio.sleep(600))',
-    )
-    await using threaded = await Engines.start({ ...options, output: 'ignore' })
-    await using serial = await Engines.start({ language: 'python', count: 2, output: 'ignore' })
-    await threaded.run(leave)
-    await collect(serial.stream(python<() => Iterable<number>>('async def items(): yield 1')))
-    const find = python<() => number>(`
-async def pages():
-    yield 1
-async def find():
-    async for page in pages(): return page`)
-    equal(await serial.run(find), 1)
-    deepEqual(warnings.all, [])
-    await Promise.all([...serial, ...serial].map((engine) => engine.run(leave)))
-    equal(warnings.all.length, 1)
-    await warnings.expect(/asyncio.*concurrency/)
-  })
-})

@@ -82,6 +82,7 @@ describeWithPython('an engine whose replacements fail', () => {
         equal(engines.length, 0)
         for (const call of [() => engine.restart(), () => engine.ping(), () => engines.run(double, 1)])
           await rejects(call, /No licence\. The engine returns by itself once that cause is fixed$/)
+        await rejects(engines.run(double, 1), /There are no engines at present/)
         // A further failure must not warn again
         if (place === 'on a core') await until(() => countFailures() > 3)
         endOutage()

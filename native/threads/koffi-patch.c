@@ -1,19 +1,17 @@
-//  Works around two bugs of koffi 3.3.6 in worker threads.
+//  Works around a bug of koffi 3.5.1 in worker threads.
 //
 //      patchKoffi (own: string, usual: string, musl: string)
 //          call it in a worker before koffi is loaded; the arguments are the paths of this addon, of
 //          koffi's binary for this platform, and of koffi's binary for musl (or "")
 //
-//  It replaces some functions that koffi imports from Node and the system. If koffi's binary is not the
+//  It replaces some functions that koffi imports from Node. If koffi's binary is not the
 //  expected one, nothing is patched. Node would unload koffi when the last worker that uses it ends, and
 //  later reload it unpatched, so both koffi and this addon are kept loaded.
 //
-//  * While a worker is being terminated, N-API calls fail. koffi then throws, which also fails, and
-//    node-addon-api aborts the process unless it was compiled with NODE_API_SWALLOW_UNTHROWABLE_EXCEPTIONS.
-//    Our napi_throw ignores that failure. The koffi call then returns undefined, and the worker ends at its
-//    next step.
-//  * koffi maps a stack and a heap for each thread and never unmaps them. That leaks three of the 65530
-//    mappings that a process may have. They are unmapped here when the worker ends.
+//  While a worker is being terminated, N-API calls fail. koffi then throws, which also fails, and
+//  node-addon-api aborts the process unless it was compiled with NODE_API_SWALLOW_UNTHROWABLE_EXCEPTIONS.
+//  Our napi_throw ignores that failure. The koffi call then returns undefined, and the worker ends at its
+//  next step.
 
 #include "../addon.h"
 #include "../system/imports.h"
@@ -24,11 +22,6 @@ enum { PATH_SIZE = 4096 };
 
 #if defined (IMPORTS_CAN_BE_REPLACED)
 #include <uv.h>
-
-//  Smaller mappings are ignored: koffi creates them for asynchronous calls, and unmaps them itself.
-enum { MIN_MAPPING_SIZE = 1 << 20 };
-
-static uv_key_t s_instance_key;         //  The current worker's instance_t
 
 static napi_status
 s_throw (napi_env env, napi_value error)
@@ -129,77 +122,6 @@ s_get_named_property (napi_env env, napi_value object, const char *key, napi_val
     return napi_get_named_property (env, object, key, result);
 }
 
-static void
-s_track_mapping (void *address, size_t size)
-{
-    instance_t *instance = (instance_t *) uv_key_get (&s_instance_key);
-    for (size_t index = 0; instance && size >= MIN_MAPPING_SIZE && index < MAX_KOFFI_MAPPINGS; index++)
-        if (!instance->koffi [index].address) {
-            instance->koffi [index] = (mapping_t) { address, size };
-            break;
-        }
-}
-
-static void
-s_untrack_mapping (void *address)
-{
-    instance_t *instance = (instance_t *) uv_key_get (&s_instance_key);
-    for (size_t index = 0; instance && index < MAX_KOFFI_MAPPINGS; index++)
-        if (instance->koffi [index].address == address)
-            instance->koffi [index].address = NULL;
-}
-
-#if defined (_WIN32)
-
-static void * WINAPI
-s_virtual_alloc (void *hint, SIZE_T size, DWORD type, DWORD protection)
-{
-    void *address = VirtualAlloc (hint, size, type, protection);
-    if (address && (type & MEM_RESERVE))
-        s_track_mapping (address, size);
-    return address;
-}
-
-static BOOL WINAPI
-s_virtual_free (void *address, SIZE_T size, DWORD type)
-{
-    s_untrack_mapping (address);
-    return VirtualFree (address, size, type);
-}
-
-static void
-s_release (mapping_t mapping)
-{
-    VirtualFree (mapping.address, 0, MEM_RELEASE);
-}
-
-#else
-#include <sys/mman.h>
-
-static void *
-s_mmap (void *hint, size_t size, int protection, int flags, int file, off_t offset)
-{
-    void *address = mmap (hint, size, protection, flags, file, offset);
-    if (address != MAP_FAILED)
-        s_track_mapping (address, size);
-    return address;
-}
-
-static int
-s_munmap (void *address, size_t size)
-{
-    s_untrack_mapping (address);
-    return munmap (address, size);
-}
-
-static void
-s_release (mapping_t mapping)
-{
-    munmap (mapping.address, mapping.size);
-}
-
-#endif
-
 static const replacement_t s_functions [] = {
     { "napi_create_function", (uintptr_t) s_create_function },
     { "napi_get_element", (uintptr_t) s_get_element },
@@ -213,14 +135,6 @@ static const replacement_t s_functions [] = {
     { "napi_close_handle_scope", (uintptr_t) s_close_handle_scope },
     { "napi_open_escapable_handle_scope", (uintptr_t) s_open_escapable_handle_scope },
     { "napi_close_escapable_handle_scope", (uintptr_t) s_close_escapable_handle_scope },
-#if defined (_WIN32)
-    { "VirtualAlloc", (uintptr_t) s_virtual_alloc },
-    { "VirtualFree", (uintptr_t) s_virtual_free },
-#else
-    { "mmap64", (uintptr_t) s_mmap },
-    { "mmap", (uintptr_t) s_mmap },
-    { "munmap", (uintptr_t) s_munmap },
-#endif
     { NULL, 0 }
 };
 
@@ -236,7 +150,7 @@ s_open (const char *path)
 }
 
 static void
-s_patch (instance_t *instance, char paths [PATH_COUNT] [PATH_SIZE])
+s_patch (char paths [PATH_COUNT] [PATH_SIZE])
 {
 #if defined (__GLIBC__) || !defined (__linux__)
     const char *koffi = paths [KOFFI_PATH];
@@ -247,45 +161,15 @@ s_patch (instance_t *instance, char paths [PATH_COUNT] [PATH_SIZE])
         return;
     if (*koffi)
         s_open (koffi);
-    uv_key_set (&s_instance_key, instance);
     imports_replace ("koffi.node", s_functions);
-}
-
-bool
-koffi_init (void)
-{
-    return uv_key_create (&s_instance_key) == 0;
-}
-
-void
-koffi_end_all (instance_t *instance)
-{
-    for (size_t index = 0; index < MAX_KOFFI_MAPPINGS; index++)
-        if (instance->koffi [index].address)
-            s_release (instance->koffi [index]);
-    if (uv_key_get (&s_instance_key) == instance)
-        uv_key_set (&s_instance_key, NULL);
 }
 
 #else
 
 static void
-s_patch (instance_t *instance, char paths [PATH_COUNT] [PATH_SIZE])
+s_patch (char paths [PATH_COUNT] [PATH_SIZE])
 {
-    (void) instance;
     (void) paths;
-}
-
-bool
-koffi_init (void)
-{
-    return true;
-}
-
-void
-koffi_end_all (instance_t *instance)
-{
-    (void) instance;
 }
 
 #endif
@@ -295,12 +179,11 @@ s_patch_koffi (napi_env env, napi_callback_info info)
 {
     size_t count = PATH_COUNT;
     napi_value arguments [PATH_COUNT];
-    instance_t *instance;
     char paths [PATH_COUNT] [PATH_SIZE];
-    CHECK (napi_get_cb_info (env, info, &count, arguments, NULL, (void **) &instance));
+    CHECK (napi_get_cb_info (env, info, &count, arguments, NULL, NULL));
     for (size_t index = 0; index < PATH_COUNT; index++)
         CHECK (napi_get_value_string_utf8 (env, arguments [index], paths [index], PATH_SIZE, NULL));
-    s_patch (instance, paths);
+    s_patch (paths);
     return NULL;
 }
 

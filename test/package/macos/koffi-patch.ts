@@ -45,7 +45,7 @@ function compilePatch(folder: string) {
 describe("the patch of koffi's macOS binary", () => {
   const folder = freshFolder()
   const source = readFileSync(join(machine.project, 'native/threads/koffi-patch.c'), 'utf8')
-  const names = source.match(/(?<=\{ ")(napi_\w+|mmap|munmap)(?=")/g) ?? []
+  const names = source.match(/(?<=\{ ")napi_\w+(?=")/g) ?? []
 
   for (const { arch } of macosTargets)
     it(`replaces the pointers that llvm-objdump lists, and nothing else, on ${arch}`, () => {

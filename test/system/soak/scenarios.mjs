@@ -22,7 +22,7 @@ export const scenarios = {
 }
 
 /**
- * The number of worker threads that a round starts. koffi does not free its per-thread memory, so these
+ * The number of worker threads that a round starts. Node and koffi may keep memory for each thread, so these
  * scenarios may leak as much per thread as {@link BASELINE}, and no more.
  *
  * @type {Record<string, number>}

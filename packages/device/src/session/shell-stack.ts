@@ -34,7 +34,7 @@ export class ShellStack {
     // The continuation prompt has no shell ID, so assume the innermost shell
     if (state.status === '+' && top !== undefined) return top
     // If the innermost shell has no ID, drop its entry, because no prompt can be matched to it. The ID is
-    // missing if the shell has inherited our prompt, or if a transcript of an earlier release is replayed
+    // missing if the shell has inherited our prompt, or if a transcript without IDs is replayed
     if (top?.state.id === null) this.#shells.pop()
     const known = this.#shells.findLast((each) => each.state.id === state.id)
     while (known !== undefined && this.#shells.at(-1) !== known) this.leave()
@@ -63,7 +63,7 @@ export class ShellStack {
       tried.add(this.#dialect)
       const [prompt = '', environment] = buildSetup(this.#dialect, ourPrompt.mark, id)
       if (await send(recorded() ?? prompt, 'late')) {
-        // In the transcripts of earlier releases, the setup has only one line
+        // In some transcripts, the setup has only one line
         const second = recording ? recorded() : environment
         if (second !== undefined) await send(second, null)
         return

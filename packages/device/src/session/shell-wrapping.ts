@@ -43,7 +43,7 @@ export function chooseWrapping(
   if (!recording) return wrapped
   const [line = ''] = statement.text.split('\n')
   if (recording.has(wrapped ?? line)) return wrapped
-  // The transcript may come from an earlier release, which wrapped statements differently. Try those forms,
+  // A transcript may wrap statements differently. Try each form,
   // and use the form that the transcript contains
   const marks = markSu(statement, options.su)
   const earlier = [[...marks, ...pipePagers(statement)], marks].map((each) =>

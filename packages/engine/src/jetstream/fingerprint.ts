@@ -5,9 +5,9 @@ import { createHash, hash } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import { readMessage, unpackTask } from './payload.ts'
 
-/** The marks of masks and zones, also inside a JSON string. Tasks of 0.3.12 and earlier lack them. */
+/** The marks of masks and zones, also inside a JSON string. Some stored tasks lack them. */
 const MARKS = /(?<=\]),\\?"\$(?:mask\\?":true|zones\\?":\[[^\]]*\])(?=\})/g
-/** The types of a table's columns. Tasks of 0.1.0 lack them. */
+/** The types of a table's columns. Some stored tasks lack them. */
 const COLUMN_TYPES = /(?<=\]\]\]),\\"types\\":\[[\w\\",]*\](?=\})/g
 
 /** Returns a hash that identifies a task's item, regardless of its function. */

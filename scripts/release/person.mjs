@@ -19,7 +19,7 @@ export function listManualSteps(version, isDated) {
     'Tests on real Windows, macOS and Alpine: the workflow ci must have one green run for this commit, with all its jobs.',
     '@czmq/device: no job logs in to a host from these systems. Run a command over ssh from each by hand.',
     ...(isDated ? [] : [`CHANGELOG.md: write the date of the release after "## ${version}".`]),
-    'All READMEs, CHANGELOG.md, getting-started.md, installing.md, comparison.md and coming-from-zeromq.js.md: remove the notes that czmq is not on npm, and say what ran on real machines.',
+    'All READMEs, CHANGELOG.md, getting-started.md, installing.md, platforms.md, comparison.md and coming-from-zeromq.js.md: remove the notes that czmq is not on npm, and say what ran on real machines.',
     'Reference: host build/docs of npm run docs, and link it from all READMEs.',
     NAME_STEP,
     'Publish: npm run release prints the commands.',

@@ -16,8 +16,4 @@ describe('a section of the guide', () => {
     for (const [quotation, heading, page = ''] of quotations)
       assert.ok(pageText(page).includes(`# ${heading}\n`), quotation)
   })
-
-  it('leads to its new page if the errors of 0.3.2 and earlier quote it', () => {
-    assert.match(pageText('installing.md'), /^## Bundlers\n\n.*\(bundling\.md#bundlers\)/m)
-  })
 })

@@ -3,7 +3,7 @@ import { CzmqError } from '../../common/errors.ts'
 import { ownUrl } from './own-file.ts'
 
 const DOCS_HINT =
-  'The section "Bundlers" of node_modules/czmq/docs/guide/bundling.md lists what a bundle needs; installing.md lists the native packages.'
+  'The section "Bundlers" of node_modules/czmq/docs/guide/bundling.md lists what a bundle needs; platforms.md lists the native packages.'
 
 /** Creates the error for a file of this package that is missing next to a bundled program. */
 export function missingFileError(name: string): CzmqError {

@@ -62,7 +62,7 @@ function frame(random: Random): unknown {
 function message(random: Random): unknown {
   if (random.chance(30)) return frame(random)
   // A system's libzmq can abort if a socket closes while a frame other than the last is being sent; see
-  // SECURITY.md. Empty frames leave next to no time for that
+  // system-libzmq.md. Empty frames leave next to no time for that
   const length = random.below(5)
   const frames = Array.from({ length }, (_, index) =>
     IS_PATCHED || index === length - 1 ? frame(random) : '',

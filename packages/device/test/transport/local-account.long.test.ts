@@ -1,7 +1,7 @@
 import { deepEqual } from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
-import { isLinux } from '../../../../test/helpers/linux.ts'
+import { isLinux, itOnLinux } from '../../../../test/helpers/linux.ts'
 import { PROGRAM } from '../bed/command.ts'
 import { hasProgram } from '../bed/programs.ts'
 
@@ -12,7 +12,7 @@ const canRun =
 
 describeWith('script or user namespaces', canRun, 'local:// for a user without an account or SHELL', () => {
   for (const command of ['run', 'exec'])
-    it(`starts /bin/sh for ${command}`, () => {
+    itOnLinux(`starts /bin/sh for ${command}`, () => {
       const args = [...AS_UNKNOWN_USER, process.execPath, PROGRAM, command, 'echo a', '--host', 'local://']
       const { stdout, stderr } = spawnSync('unshare', args, {
         env: { PATH: process.env.PATH },

@@ -29,7 +29,7 @@ describe('a function that takes ownership leaves the handle with its caller if i
   })
 })
 
-describe('the methods of sockets that the README names', () => {
+describe('the methods of sockets that wait', () => {
   for (const [options, error] of [
     [{ timeout: 1 }, { code: 'EAGAIN' }],
     [{ signal: AbortSignal.abort() }, { name: 'AbortError' }],

@@ -6,7 +6,7 @@ import { compiledPath } from '../helpers/compiled.ts'
 
 const page = readFileSync(join(import.meta.dirname, '../../docs/guide/threads.md'), 'utf8')
 const programs = [...page.matchAll(/```js\n(.*?)```/gs)].map(([, text = '']) => text)
-const EXPECTED_OUTPUTS = ['echo: hello\n', 'done by a worker\n', 'done by a worker\n']
+const EXPECTED_OUTPUTS = ['done by a worker\n', 'echo: hello\n', 'done by a worker\n']
 
 describe('the page about threads', () => {
   EXPECTED_OUTPUTS.forEach((saying, index) => {

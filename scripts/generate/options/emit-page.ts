@@ -53,8 +53,10 @@ function parseOptions(sources: string): Option[] {
   )
 }
 
+/** Returns a comment's first paragraph. The details that follow it appear only in the reference. */
 function toPlainText(comment: string): string {
   return comment
+    .replace(/\n\s*\*\n.*/s, '')
     .replace(/\s*\n\s*\*?/g, '')
     .replace(/\{@link\s+([\w.]+)\}/g, '`$1`')
     .trim()

@@ -38,7 +38,7 @@ export interface TransportOptions {
    *
    * The {@link ipv6} option does not affect what a range matches. `'::/0'` also matches IPv4 addresses.
    *
-   * The filter applies only to `tcp://`. Binding to `ws://` with a filter emits a warning, once.
+   * The filter applies only to `tcp://`; binding to `ws://` fails with `ENOTSUP`.
    *
    * C: `ZMQ_TCP_ACCEPT_FILTER`
    */
@@ -59,7 +59,7 @@ export interface TransportOptions {
   typeOfService: number
   /**
    * The SOCKS5 proxy for connections, as `'127.0.0.1:1080'`; `null` (the default) means none. It applies only
-   * to `tcp://`; connecting to `ws://` warns once.
+   * to `tcp://`; connecting to `ws://` throws `ENOTSUP`.
    *
    * C: `ZMQ_SOCKS_PROXY`
    */

@@ -11,6 +11,8 @@ import { withBusyLoops } from './method/busy-loops.ts'
 import { runCommand } from './method/command.ts'
 import { describePackage } from './method/programs.ts'
 import { measureOrdinaryUse, measureWarmUp } from './ordinary/index.ts'
+import { requests } from './ordinary/programs.ts'
+import { ROUND_TRIPS } from './ordinary/round-trips.ts'
 import { ROWS, VARIANTS } from './ordinary/rows.ts'
 import { measurePackageStart } from './package-start.ts'
 import { ROOT } from './pages/results.ts'
@@ -44,6 +46,8 @@ await runCommand({
     'fan-out': measureFanOut,
     'round-trip': measureRoundTrips,
     'round-trip-awake': () => withBusyLoops('idle', measureRoundTrips),
+    'round-trip-programs': () => measureOrdinaryUse(ROUND_TRIPS),
+    'round-trip-busy': () => withBusyLoops('other', () => measureOrdinaryUse({ 'REQ/REP': requests() })),
     'many-sockets': measureManySockets,
     flood: measureFlood,
     handshakes: measureHandshakes,

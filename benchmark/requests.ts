@@ -21,7 +21,7 @@ function roundTripStarters(): Record<string, () => Promise<Required<Runner>>> {
   const all = {
     ...cContestants(cProgram('requests')),
     ...libraryContestants(),
-    'czmq, `spin: 200`': czmqWith({ SPIN: '200' }),
+    'czmq, `spin: 0`': czmqWith({ SPIN: '0' }),
     ...pythonContestants(),
   }
   return mapValues(all, (program) => async () => {

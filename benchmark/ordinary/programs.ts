@@ -5,9 +5,13 @@ import { setImmediate } from 'node:timers/promises'
 import type * as Czmq from 'czmq'
 import type { Plan } from '../method/compare.ts'
 import { check } from '../method/turns.ts'
+import { CURVE_OPTIONS } from '../peers/curve-keys.ts'
 
 /** czmq or zeromq.js. The programs use the API that both have, unless they check `isCzmq`. */
-export type Library = typeof Czmq & { readonly isCzmq: boolean }
+export type Library = typeof Czmq & {
+  readonly isCzmq: boolean
+  readonly loadV5: () => typeof import('czmq/v5-compat')
+}
 
 /** One row of the table: the same work for each library, in two processes. */
 export interface Row extends Plan {
@@ -38,8 +42,14 @@ interface PipelineOptions extends EndOptions {
 interface RequestOptions extends EndOptions {
   call?: (zmq: Library, socket: Czmq.Request) => Promise<unknown>
   hasSocketPerRequest?: boolean
+  /** The address to bind, instead of a TCP port. */
+  address?: () => string
+  /** Called before each reply. */
+  work?: () => void
 }
 
+export const TIMEOUT_MS = 5000
+export const WITH_CURVE = { server: CURVE_OPTIONS.server, client: () => CURVE_OPTIONS.client }
 const SUBSCRIBER_COUNT = 100
 /** Keeps running proxies referenced, because zeromq.js would let them be garbage-collected. */
 const runningProxies: unknown[] = []
@@ -100,7 +110,7 @@ export function requests(options: RequestOptions = {}): Row {
   return {
     count,
     ...(hasSocketPerRequest && { warmUp: 500 }),
-    server: (zmq) => startEcho(new zmq.Reply(options.server)),
+    server: (zmq) => startEcho(new zmq.Reply(options.server), options),
     client(zmq, endpoint) {
       const open = () => connect(new zmq.Request({ linger: 0, ...options.client?.(zmq) }), endpoint)
       const reused = hasSocketPerRequest ? null : open()
@@ -210,20 +220,28 @@ export function withStorage(row: Row): Row {
   }
 }
 
-async function bind(socket: Czmq.Socket): Promise<string> {
-  await socket.bind('tcp://127.0.0.1:*')
+async function bind(socket: Czmq.Socket, address = 'tcp://127.0.0.1:*'): Promise<string> {
+  await socket.bind(address)
   return String(socket.lastEndpoint)
 }
 
-function connect<S extends Czmq.Socket>(socket: S, endpoint: string): S {
+/** Connects a socket, and returns it. */
+export function connect<S extends Czmq.Socket>(socket: S, endpoint: string): S {
   socket.connect(endpoint)
   return socket
 }
 
-async function startEcho(socket: Czmq.Reply | Czmq.Router): Promise<string> {
-  const endpoint = await bind(socket)
+/** Starts a server that returns each request, and resolves to its endpoint. */
+export async function startEcho(
+  socket: Czmq.Reply | Czmq.Router,
+  { address, work }: RequestOptions = {},
+): Promise<string> {
+  const endpoint = await bind(socket, address?.())
   void (async () => {
-    for await (const frames of socket) await socket.send(frames)
+    for await (const frames of socket) {
+      work?.()
+      await socket.send(frames)
+    }
   })()
   return endpoint
 }

@@ -1,7 +1,6 @@
 // The rows of the ordinary benchmark, by their titles.
 
 import type * as Czmq from 'czmq'
-import { CURVE_OPTIONS } from '../peers/curve-keys.ts'
 import {
   connectAndClose,
   createOrder,
@@ -10,20 +9,19 @@ import {
   pipeline,
   publishing,
   type Row,
-  request,
   requests,
+  TIMEOUT_MS,
+  WITH_CURVE,
   withStorage,
 } from './programs.ts'
 
 const KIB = 1024
 const MIB = 1024 * KIB
-const TIMEOUT_MS = 5000
 const CONCURRENT_SENDS = 5000
 
 const LONG_TEXT = JSON.stringify(Array.from({ length: 1100 }, (_, id) => createOrder(id)))
 const AS_TEXT = { read: ([frame]: Buffer[]) => String(frame) }
 const AS_JSON = { read: ([frame]: Buffer[]): unknown => JSON.parse(String(frame)) }
-const WITH_CURVE = { server: CURVE_OPTIONS.server, client: () => CURVE_OPTIONS.client }
 
 function createLine(id: number): string {
   return `2026-01-01T00:00:00Z worker ${id} has finished its task, and waits for another`
@@ -32,30 +30,6 @@ function createLine(id: number): string {
 function reuseBuffer(size: number): () => Buffer {
   const data = Buffer.alloc(size, 1)
   return () => data
-}
-
-/** zeromq.js has no options for a single call, so its sockets get the timeouts. */
-function socketTimeouts({ isCzmq }: Library): object {
-  return isCzmq ? {} : { sendTimeout: TIMEOUT_MS, receiveTimeout: TIMEOUT_MS }
-}
-
-async function requestWithTimeout(zmq: Library, socket: Czmq.Request): Promise<unknown> {
-  if (!zmq.isCzmq) return request(zmq, socket)
-  await socket.send('what time is it?', { timeout: TIMEOUT_MS })
-  return socket.receive({ timeout: TIMEOUT_MS })
-}
-
-/** With zeromq.js, a signal can end a call only by closing its socket. */
-async function requestWithSignal(zmq: Library, socket: Czmq.Request): Promise<unknown> {
-  const { signal } = new AbortController()
-  if (zmq.isCzmq) {
-    await socket.send('what time is it?', { signal })
-    return socket.receive({ signal })
-  }
-  const close = () => socket.close()
-  signal.addEventListener('abort', close)
-  await request(zmq, socket)
-  return signal.removeEventListener('abort', close)
 }
 
 async function sendWithOptions({ isCzmq }: Library, push: Czmq.Push, count: number): Promise<void> {
@@ -103,15 +77,9 @@ export const VARIANTS: Readonly<Record<string, Row>> = {
     client: ({ isCzmq }) => (isCzmq ? {} : { sendTimeout: TIMEOUT_MS }),
   }),
   'strings, `AsyncLocalStorage`': withStorage(pipeline(20_000, createLine, AS_TEXT)),
-  'REQ/REP': requests(),
-  'REQ/REP, timeout on every call': requests({ call: requestWithTimeout, client: socketTimeouts }),
-  'REQ/REP, new signal for every request': requests({ call: requestWithSignal }),
   'REQ/REP, `AsyncLocalStorage`': withStorage(requests()),
-  'ROUTER/DEALER, 3 frames, 1 in flight': dealer(5, 1),
-  'ROUTER/DEALER through a `Proxy`, 1 in flight': dealer(5, 1, { hasProxy: true }),
   'PUB to 100 subscribers, bursts of 50': publishing(50, 50),
   'CURVE, 32 B': pipeline(30_000, reuseBuffer(32), WITH_CURVE),
   'CURVE, 64 KiB': pipeline(600, reuseBuffer(64 * KIB), WITH_CURVE),
-  'CURVE, REQ/REP': requests(WITH_CURVE),
   'CURVE, new socket for every request': requests({ ...WITH_CURVE, hasSocketPerRequest: true }),
 }

@@ -12,9 +12,9 @@ const INITIAL_ATTEMPTS = 3
  * the thread occasionally loses a time slice.
  */
 const MAX_SAVED_MS = 10
-/** A pause lasts this many times as long as the wait that caused it, up to `MAX_PAUSE_MS`. */
-const PAUSE_FACTOR = 32
-const MAX_PAUSE_MS = 1000
+/** The length of the first pause, in messages. Each further pause is twice as long, until spinning pays again. */
+const MIN_PAUSE_MESSAGES = 32
+const MAX_PAUSE_MESSAGES = 8192
 /**
  * If yielding the core takes longer than this, another thread has had a whole time slice. Sleeping would then
  * be faster than spinning, so the wait counts as failed.
@@ -45,7 +45,8 @@ interface SpinWait {
  *
  * A credit, measured in time, stops spinning that does not pay off. A wait that gets its message within the
  * time limit earns a third of the limit. A failed wait costs the limit, or the time spent if that is more.
- * When the credit is used up, spinning is paused.
+ * When the credit is used up, spinning is paused. Pauses are counted in messages, so that the attempts between
+ * them cost each message next to nothing, however rare messages are.
  */
 export class Spinner {
   /** The maximum duration of one wait, in milliseconds. */
@@ -53,10 +54,9 @@ export class Spinner {
   readonly #target: SpinTarget
   #wait: SpinWait | null = null
   #credit: number
-  /**
-   * The latest pause in spinning: `since` is the start of the wait that caused it, and `until` is its end.
-   */
-  #pause = { since: 0, until: 0 }
+  /** The number of messages that must arrive before spinning resumes. */
+  #pause = 0
+  #nextPause = MIN_PAUSE_MESSAGES
   #isScheduled = false
 
   constructor(microseconds: number, target: SpinTarget) {
@@ -65,36 +65,43 @@ export class Spinner {
     this.#credit = INITIAL_ATTEMPTS * this.#limit
   }
 
+  /** Does not spin for the next messages. */
+  pause(messages = MIN_PAUSE_MESSAGES): void {
+    this.#pause = messages
+  }
+
   /** Begins a wait, unless one is under way or spinning is paused. */
   begin(): void {
-    if (this.#wait) return
-    const start = monotonicTime()
-    if (start < this.#pause.until) return
-    this.#wait = { start, spun: 0 }
+    if (this.#wait || this.#pause > 0) return
+    this.#wait = { start: monotonicTime(), spun: 0 }
     this.#schedule()
   }
 
   /** Ends the wait, because a message has arrived. */
   onMessage(): void {
     const wait = this.#wait
-    const now = monotonicTime()
-    if (wait && now < wait.start + this.#limit) this.#recordHit()
+    if (wait && monotonicTime() < wait.start + this.#limit) this.#recordHit()
     else if (wait) this.#recordMiss(wait)
-    const pause = this.#pause
-    pause.until = Math.min(pause.until, now + PAUSE_FACTOR * (now - pause.since))
+    if (this.#pause > 0) this.#pause--
   }
 
   #recordHit(): void {
     this.#wait = null
-    this.#credit = Math.min(this.#credit + this.#limit / 3, INITIAL_ATTEMPTS * this.#limit + MAX_SAVED_MS)
+    const maxCredit = INITIAL_ATTEMPTS * this.#limit + MAX_SAVED_MS
+    this.#credit = Math.min(this.#credit + this.#limit / 3, maxCredit)
+    if (this.#credit === maxCredit) this.#nextPause = MIN_PAUSE_MESSAGES
   }
 
-  #recordMiss({ start, spun }: SpinWait): void {
+  #recordMiss({ spun }: SpinWait): void {
     this.#wait = null
     if (spun > 0) this.#credit -= Math.max(spun, this.#limit)
     if (this.#credit >= this.#limit / 2) return
+
+    // A lost time slice costs as much as many failed waits, so its pause is as many times as long
+    const forLostTime = Math.floor(spun / this.#limit) * MIN_PAUSE_MESSAGES
+    this.pause(Math.min(Math.max(this.#nextPause, forLostTime), MAX_PAUSE_MESSAGES))
+    this.#nextPause = 2 * this.#pause
     this.#credit = INITIAL_ATTEMPTS * this.#limit
-    this.#pause = { since: start, until: monotonicTime() + MAX_PAUSE_MS }
   }
 
   #schedule(): void {

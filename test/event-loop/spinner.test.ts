@@ -68,10 +68,17 @@ describe('Spinner', () => {
     spinner.onMessage()
   })
 
-  it('stops spinning after three slow messages, for 32 message intervals', async () => {
-    const spun = (await waits(45, 1000)).flatMap((time, index) => (time > 0 ? [index] : []))
-    assert.deepEqual(spun.slice(0, 3), [0, 1, 2])
-    assert.ok(spun.length === 6 && Number(spun[3]) >= 35, String(spun))
+  it('pauses after three slow messages, each time for twice as many, up to 8,192', async () => {
+    const spun = (await waits(25_000, 1000)).flatMap((time, index) => (time > 0 ? [index] : []))
+    assert.deepEqual(spun.slice(0, 4), [0, 1, 2, 34])
+    const pauses = spun.map((each, index) => each - (spun[index - 1] ?? 0)).filter((gap) => gap > 1)
+    assert.deepEqual(pauses, [32, 64, 128, 256, 512, 1024, 2048, 4096, 8192, 8192])
+  })
+
+  it('pauses longer after it has lost a time slice', async () => {
+    yieldTime = 3000
+    const spun = (await waits(1000, 21)).flatMap((time, index) => (time > 0 ? [index] : []))
+    assert.deepEqual(spun, [0, 960])
   })
 
   it('keeps spinning after one slow yield that follows many quick messages', async () => {
@@ -82,11 +89,13 @@ describe('Spinner', () => {
     assert.equal(await wait(21), 21)
   })
 
-  it('spins again after a pause if messages arrive quickly', async () => {
-    await waits(4, 1000)
-    assert.deepEqual(await waits(2, 21), [0, 0])
-    now += 40_000
-    assert.deepEqual(await waits(2, 21), [21, 21])
+  it('spins again after a pause, and has short pauses again once spinning has paid', async () => {
+    await waits(98, 1000)
+    assert.deepEqual(await waits(4, 21), [0, 0, 21, 21])
+    await waits(400, 21)
+    const slow = await waits(200, 1000)
+    const pauseStart = slow.indexOf(0)
+    assert.equal(slow.slice(pauseStart).findIndex(Boolean), 31)
   })
 
   it('pauses if every second message is slow', async () => {

@@ -3,7 +3,7 @@
  *
  * A socket yields to the event loop when its time slice ends, which on a busy machine can happen between any
  * two messages. Call this before a socket's first message if a test needs several messages in one event loop
- * iteration. Do not use it with the option `spin`, which would then spin indefinitely.
+ * iteration. A socket that spins would then do so indefinitely, so set `spin: 0` for many round trips.
  */
 export function freezeClock(): Disposable {
   const { uptime } = process

@@ -1,22 +1,57 @@
 import assert from 'node:assert/strict'
+import { availableParallelism } from 'node:os'
 import { mock } from 'node:test'
 import { ioBackend } from '../../src/event-loop/index.ts'
 import { internals } from '../../src/sockets/base/socket.ts'
 import * as classes from '../../src/sockets/classes/index.ts'
 import { runCode } from '../helpers/child.ts'
+import { isLinux } from '../helpers/linux.ts'
+import { itIf } from '../helpers/skip.ts'
 import { closeAll, codeOf, join, nextIteration, open, transports, upTo } from './ends.ts'
 
 const { Dealer, Pull, Push, Reply, Request, Router } = classes
+const HAS_DEFAULT = isLinux && ioBackend().kind === 'addon' && availableParallelism() > 1
 
 describe('the option spin', () => {
   afterEach(closeAll)
 
-  it('is off by default, on all sockets that receive', () => {
+  it('is on by default only for requests and replies, on Linux with the addon and several cores', () => {
     for (const Class of Object.values(classes)) {
       using socket = new Class()
-      assert.equal(Reflect.get(socket, 'spin'), 'receive' in socket ? 0 : undefined, Class.name)
+      const isOn = HAS_DEFAULT && [Request, Reply, Dealer, Router].some((each) => each === Class)
+      const expected = 'receive' in socket ? Number(isOn) * 100 : undefined
+      assert.equal(Reflect.get(socket, 'spin'), expected, Class.name)
     }
   })
+
+  itIf('a default for spin', HAS_DEFAULT)(
+    'by default waits for the first messages, and for a send',
+    async () => {
+      const dealer = open(new Dealer())
+      const peer = open(new Dealer({ spin: 0 }))
+      await join(peer, dealer, 'inproc')
+      let now = process.uptime()
+      mock.method(process, 'uptime', () => now)
+      const yieldCore = mock.method(ioBackend(), 'yieldCore', () => {
+        now += 30e-6
+        return true
+      })
+      using _ = { [Symbol.dispose]: () => mock.restoreAll() }
+      async function spinsFor(act: () => unknown): Promise<boolean> {
+        yieldCore.mock.resetCalls()
+        const receiving = dealer.receive()
+        await act()
+        await nextIteration()
+        await peer.send('reply')
+        await receiving
+        return yieldCore.mock.callCount() > 0
+      }
+
+      const send = (): Promise<void> => dealer.send('request')
+      for (const _ of upTo(32)) assert.equal(await spinsFor(send), false)
+      assert.deepEqual([await spinsFor(() => undefined), await spinsFor(send)], [false, true])
+    },
+  )
 
   it('accepts only integers from 0 to 10000', () => {
     const socket = new Pull({ spin: 10_000 })

@@ -9,7 +9,7 @@ import { DEFAULT_LEASE_MS } from '../src/services/nameserver-api.ts'
 import { DEFAULT_TIMEOUT_MS } from '../src/session/route.ts'
 import { DEFAULT_MAX_JSON_BYTES } from '../src/transport/fragmentation.ts'
 
-const pages = ['reference', 'options']
+const pages = ['limits', 'options']
   .map((name) => readFileSync(join(import.meta.dirname, `../docs/${name}.md`), 'utf8'))
   .join('\n')
 

@@ -47,4 +47,40 @@ describeNats('a batch over a collection', (nats) => {
     deepEqual(results, [0, 1])
     deepEqual(await queue.map(echo, list, { id: 'a' }).toArray(), [0, 1, 2])
   })
+
+  it('resumes a work list from its seeds only as list.values()', async () => {
+    await using queue = await nats().open()
+    void queue.serve(engines)
+    const seedCount = 4
+    const itemCount = 12
+    // With a window below the number of seeds, each new item is appended before the map reaches the end
+    const crawl = async (toSource: (list: number[]) => Iterable<number>, task = echo) => {
+      const list = range(seedCount)
+      const results: number[] = []
+      for await (const item of queue.map(task, toSource(list), { id: 'a', window: 2 })) {
+        results.push(item)
+        if (item + seedCount < itemCount) list.push(item + seedCount)
+      }
+      return results
+    }
+    const failAtSix = (item: number) => {
+      if (item === 6) throw new Error('unreachable page')
+      return item
+    }
+    const rejectStored = (item: number) => {
+      if (item < 6) throw new Error('computed again')
+      return item
+    }
+
+    await rejects(
+      crawl((list) => list, failAtSix),
+      /unreachable page/,
+    )
+    await rejects(
+      crawl((list) => list),
+      /has more items than the 4 of this run/,
+    )
+    deepEqual(await crawl((list) => list.values(), rejectStored), range(itemCount))
+    deepEqual(await queue.results('a').toArray(), range(itemCount))
+  })
 })

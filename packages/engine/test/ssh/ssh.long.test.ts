@@ -1,11 +1,14 @@
 import { deepEqual, equal, match, notEqual, ok, rejects } from 'node:assert/strict'
-import { execFileSync, spawn } from 'node:child_process'
+import { execFile, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { freePort } from '../../../../test/helpers/port.ts'
 import { type Engine, EngineDied, Engines, python, Table } from '../../src/index.ts'
 import { waitForExit } from '../exit.ts'
+import { TYPESCRIPT_FLAGS } from '../hosts/machines.ts'
 import { collect } from '../items.ts'
 import { findMissingPrerequisite, SshServer } from './server.ts'
 
@@ -31,6 +34,19 @@ describeWith(missingPrerequisite ?? 'sshd', missingPrerequisite === null, 'Engin
     server = await new SshServer().start()
   })
   after(() => server[Symbol.asyncDispose]())
+
+  it('runs the ssh.ts example', async () => {
+    // The only ssh on the example's PATH has the configuration of the test's server
+    const folder = server.file('example')
+    mkdirSync(folder)
+    const wrapper = `#!/bin/sh\nexec /usr/bin/ssh -F "${server.file('config')}" "$@"\n`
+    writeFileSync(join(folder, 'ssh'), wrapper, { mode: 0o755 })
+
+    const args = [...TYPESCRIPT_FLAGS, join(import.meta.dirname, '../../examples/ssh.ts'), 'p1', 'p2']
+    const env = { ...process.env, PATH: folder }
+    const { stdout } = await promisify(execFile)(process.execPath, args, { env })
+    equal(stdout, '[ 1, 4, 9 ]\n')
+  })
 
   it('starts one Node.js engine per core on a host with czmq-engine', async () => {
     await using engines = await Engines.ssh(['n1'], { ssh: server.ssh })

@@ -107,6 +107,16 @@ describeNetwork('zbeacon in a network', () => {
     zbeacon.silence(service)
   })
 
+  it('receives every announcement, even if none is repeated', () => {
+    const self = beacon()
+    zbeacon.setInterval(self, 2 * TIMEOUT_MS)
+    zbeacon.subscribe(self)
+    for (const each of ['first', 'second', 'third', 'fourth']) {
+      zbeacon.publish(self, each)
+      assert.equal(receiveBeacon(self), each)
+    }
+  })
+
   it('filters announcements among three nodes on one port', () => {
     const [one, two, three] = [beacon(), beacon(), beacon()]
     zbeacon.noecho(one)

@@ -123,7 +123,8 @@ function openSockets(): Sockets | null {
 function connect({ pipe, control, output }: Sockets): void {
   const endpoint = `inproc://zbeacon-${randomUUID()}`
   for (const each of [pipe, control, output]) setIntegerOption(each, zmq.LINGER, 0)
-  setIntegerOption(pipe, zmq.SNDHWM, 1)
+  // A later change would also make room in the queue of `control`, which would then take every second beacon
+  setIntegerOption(pipe, zmq.SNDHWM, MIN_QUEUE_LENGTH)
   setIntegerOption(pipe, zmq.SNDTIMEO, 0)
   setIntegerOption(control, zmq.RCVHWM, 1)
   setIntegerOption(control, zmq.SNDTIMEO, TIMEOUT_MS)
@@ -131,7 +132,6 @@ function connect({ pipe, control, output }: Sockets): void {
   native.zmq_bind(pipe, endpoint)
   native.zmq_connect(control, endpoint)
   while (sendBytes(pipe, new Uint8Array(0), 0, zmq.DONTWAIT) >= 0);
-  setIntegerOption(pipe, zmq.SNDHWM, MIN_QUEUE_LENGTH)
   native.zmq_connect(output, endpoint)
   native.zmq_unbind(pipe, endpoint)
 }

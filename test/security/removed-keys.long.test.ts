@@ -70,6 +70,22 @@ describePatched('a connected client whose key is removed', () => {
     assert.equal(await statusAt(client), 400)
   })
 
+  it('stays connected if only a handler has admitted it, and that handler is removed', async () => {
+    const authenticator = new Authenticator({ context: scene.context }).use(() => ({ status: 200 }))
+    const server = scene.pull({ curveServer: true, curveSecretKey: service.secretKey })
+    const client = await admit(server, await server.bind('tcp://127.0.0.1:*'))
+    const witness = await start()
+    const types: string[] = []
+    client.events.on('disconnect', ({ type }) => types.push(type))
+
+    authenticator.use(null)
+    rmSync(join(witness.directory, 'ada'))
+    await assertDisconnected(witness.client)
+    await client.send('hello')
+    await assertGreeted(server)
+    assert.deepEqual(types, [])
+  })
+
   it('stays connected with disconnectRemoved: false, or while its file is unreadable', async () => {
     const [kept, unreadable, witness] = [
       await start({ disconnectRemoved: false }),

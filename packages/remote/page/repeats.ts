@@ -9,7 +9,10 @@ export function ignoreRepeats(): void {
   }
   const onClick = (event: MouseEvent): void => {
     const control = event.target instanceof Element && event.target.closest('button, a[download]')
-    if (control && (event.detail > 1 || control.getAttribute('aria-disabled') === 'true')) cancel(event)
+    if (!control) return
+    // Quick clicks are the way to turn several pages
+    const isRepeat = event.detail > 1 && !control.closest('.pager')
+    if (isRepeat || control.getAttribute('aria-disabled') === 'true') cancel(event)
   }
   const onKeyDown = (event: KeyboardEvent): void => {
     if (event.repeat && event.key === 'Enter' && !(event.target instanceof HTMLTextAreaElement)) cancel(event)

@@ -113,6 +113,21 @@ describeWith('chromium', hasBrowser, "the dashboard's figures", function () {
     assert.match(page.url(), /#\/\?sort=rate&filter=row$/)
   })
 
+  it('turn a page for each click, even in quick succession', async () => {
+    const rows = Array.from({ length: 160 }, (_, number) => ({ number }))
+    await start('/1', { tables: () => [{ title: 'Jobs', rows }] }, { data: { [TABLES]: 'com.foo.x' } })
+    await open('#/table?title=Jobs')
+    await waitForText(page, '.pager', /^1 to 50 /)
+    const session = await page.createCDPSession()
+    for (const clickCount of [1, 2, 3]) {
+      await page.focus('.pager button:last-child')
+      const { x = 0, y = 0 } = (await (await page.$('.pager button:last-child'))?.clickablePoint()) ?? {}
+      for (const type of ['mousePressed', 'mouseReleased'] as const)
+        await session.send('Input.dispatchMouseEvent', { type, x, y, button: 'left', clickCount })
+      await waitForText(page, '.pager', new RegExp(`^${50 * clickCount + 1} to `))
+    }
+  })
+
   it('keep all columns of a table in view beside a long name, and explain an empty result', async () => {
     const tables = () => [{ title: 'Jobs', rows: [{ name: 'long'.repeat(100), count: 7 }] }]
     await start(`/${'long'.repeat(50)}`, { tables }, { data: { [TABLES]: 'com.foo.x' } })

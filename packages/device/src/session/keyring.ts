@@ -65,7 +65,10 @@ export class Keyring {
   async take(name: string): Promise<string> {
     if (this.has(name) && this.#usedNames.has(name))
       throw new AuthenticationFailed(
-        `The ${name} of ${this.#owner} was not accepted: the device asks for it again`,
+        // After a wrong password, a login starts again with the user
+        name === 'user'
+          ? `The login of ${this.#owner} was not accepted: the device asks for the user again. Check the user and the password.`
+          : `The ${name} of ${this.#owner} was not accepted: the device asks for it again`,
       )
     this.#usedNames.add(name)
     return this.takeWithoutLimit(name)

@@ -1,4 +1,4 @@
-import { deepEqual, equal } from 'node:assert/strict'
+import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { secret } from '../../src/index.ts'
 import { type Console, fixedScript, itConcurrently, withScript } from '../bed/scripted.ts'
 
@@ -42,6 +42,20 @@ describe('a telnet login survives a pause', () =>
   ))
 
 describe('a telnet login', () => {
+  it('also names the password as a cause if the device asks for the user again', async () => {
+    const greet = async (console: Console) => {
+      for (;;) {
+        await console.ask('Username: ')
+        if ((await console.ask('Password: ')) === 'pw123') return
+        console.write('% Login invalid\n\n')
+      }
+    }
+    await withScript({ prompt: 'r1#', greet }, { ...PLACE, password: secret('wrong') }, ({ host }) =>
+      rejects(host.open(), { name: 'AuthenticationFailed', message: /Check the user and the password/ }),
+    )
+    await withScript({ prompt: 'r1#', greet }, PLACE, ({ host }) => host.open())
+  })
+
   it('answers the question of a host whose name begins with "last"', async () => {
     const greet = (console: Console) => console.ask('lasthop login: ')
     await withScript({ prompt: 'r1#', greet }, PLACE, async ({ host, typed }) => {

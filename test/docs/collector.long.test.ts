@@ -117,10 +117,12 @@ describeOnLinux('the collector of the guide', function () {
       ['a', '1', 'one'],
       ['a', '2', 'two'],
       ['a', '2', 'two'],
+      // The next run of cron.js, if the confirmation was lost and the file has grown
+      ['a', '3', 'two', 'three'],
     ]) {
       await sender.send(batch)
       assert.equal(String(await sender.receive()), 'stored')
     }
-    assert.deepEqual(readStoredLines(), ['one', 'two'])
+    assert.deepEqual(readStoredLines(), ['one', 'two', 'three'])
   })
 })

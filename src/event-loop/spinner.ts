@@ -12,6 +12,8 @@ const INITIAL_ATTEMPTS = 3
  * the thread occasionally loses a time slice.
  */
 const MAX_SAVED_MS = 10
+/** The cost of a wait whose message arrives before it spins, as from a socket of the same thread. */
+const NEEDLESS_WAIT_MS = 0.003
 /** The length of the first pause, in messages. Each further pause is twice as long, until spinning pays again. */
 const MIN_PAUSE_MESSAGES = 32
 const MAX_PAUSE_MESSAGES = 8192
@@ -66,7 +68,7 @@ export class Spinner {
   }
 
   /** Does not spin for the next messages. */
-  pause(messages = MIN_PAUSE_MESSAGES): void {
+  pause(messages: number): void {
     this.#pause = messages
   }
 
@@ -80,7 +82,7 @@ export class Spinner {
   /** Ends the wait, because a message has arrived. */
   onMessage(): void {
     const wait = this.#wait
-    if (wait && monotonicTime() < wait.start + this.#limit) this.#recordHit()
+    if (wait && wait.spun > 0 && monotonicTime() < wait.start + this.#limit) this.#recordHit()
     else if (wait) this.#recordMiss(wait)
     if (this.#pause > 0) this.#pause--
   }
@@ -94,7 +96,7 @@ export class Spinner {
 
   #recordMiss({ spun }: SpinWait): void {
     this.#wait = null
-    if (spun > 0) this.#credit -= Math.max(spun, this.#limit)
+    this.#credit -= spun > 0 ? Math.max(spun, this.#limit) : NEEDLESS_WAIT_MS
     if (this.#credit >= this.#limit / 2) return
 
     // A lost time slice costs as much as many failed waits, so its pause is as many times as long

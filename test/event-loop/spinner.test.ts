@@ -98,6 +98,11 @@ describe('Spinner', () => {
     assert.equal(slow.slice(pauseStart).findIndex(Boolean), 31)
   })
 
+  it('pauses if messages keep arriving before it spins', async () => {
+    await waits(90, 0)
+    assert.equal(await wait(21), 0)
+  })
+
   it('pauses if every second message is slow', async () => {
     let spun = 0
     for (let count = 0; count < 100; count++) spun += (await wait(21)) + (await wait(500))

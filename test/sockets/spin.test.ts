@@ -42,13 +42,14 @@ describe('the option spin', () => {
         const receiving = dealer.receive()
         await act()
         await nextIteration()
+        peer.tryReceive()
         await peer.send('reply')
         await receiving
         return yieldCore.mock.callCount() > 0
       }
 
       const send = (): Promise<void> => dealer.send('request')
-      for (const _ of upTo(32)) assert.equal(await spinsFor(send), false)
+      for (const _ of upTo(2048)) assert.equal(await spinsFor(send), false)
       assert.deepEqual([await spinsFor(() => undefined), await spinsFor(send)], [false, true])
     },
   )

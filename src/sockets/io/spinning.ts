@@ -6,6 +6,8 @@ import type { Core, WaitQueue } from './core.ts'
 
 /** Long enough for a round trip to another process of this machine. */
 const DEFAULT_MICROSECONDS = 100
+/** V8 needs about 20 ms to optimise the spinning, which only this many round trips are sure to repay. */
+const INITIAL_PAUSE_MESSAGES = 2048
 const ROUND_TRIP_TYPES: readonly number[] = [REQ, REP, DEALER, ROUTER]
 
 let hasSeveralCores: boolean | undefined
@@ -20,7 +22,7 @@ function spinsByDefault({ pointer, backend }: Core): boolean {
 
 /**
  * A socket's option `spin`. Unless the program has set it, a socket spins only after a send, when an answer
- * is due, and not for its first messages, which wait for the connection.
+ * is due, and not for its first messages.
  */
 export class Spinning {
   readonly #core: Core
@@ -34,7 +36,7 @@ export class Spinning {
     this.#receiver = receiver
     if (!spinsByDefault(core)) return
     this.#setLimit(DEFAULT_MICROSECONDS)
-    this.#spinner?.pause()
+    this.#spinner?.pause(INITIAL_PAUSE_MESSAGES)
   }
 
   /** How many microseconds a waiting call spins before the thread may sleep. */

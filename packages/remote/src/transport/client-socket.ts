@@ -73,7 +73,7 @@ export const LINGER_MS = 250
 export const SOCKET_LIMIT_CODES: ReadonlySet<unknown> = new Set(['EMFILE', 'ENFILE', 'ENOBUFS', 'ENOMEM'])
 
 /** Returns the error for a client that the daemon has rejected. */
-export function createRejectedKeyError({ endpoint }: ClientSocketOptions): RemoteError {
+export function createRejectedKeyError({ endpoint }: { endpoint: string }): RemoteError {
   return new AccessDenied(
     `${endpoint} rejected this client's key. Use a certificate that is among the clients of that service`,
   )

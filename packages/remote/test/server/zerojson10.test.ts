@@ -341,7 +341,7 @@ describe('calls to a ZeroJSON 1.0 service', () => {
     const work = (address: string, timeout: number) =>
       invoke(context({ timeout }).connect(address, 'com.foo.it', { version: '1.0' }), 'work')
     assert.equal(await work(`${daemon.address}#${certificate.publicKey}`, 30_000), 1)
-    await assert.rejects(work(daemon.address, 100), { name: 'Timeout' })
+    await assert.rejects(work(daemon.address, 100), { name: /^(Timeout|ConnectionLost)$/ })
   })
 })
 

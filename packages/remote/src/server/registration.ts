@@ -3,6 +3,7 @@ import { Context } from '../client/context.ts'
 import { call } from '../client/proxy.ts'
 import type { Remote } from '../client/remote-types.ts'
 import {
+  AccessDenied,
   Cancelled,
   ConfigurationError,
   isUnreachable,
@@ -186,7 +187,7 @@ export class Registration {
    */
   #handleFailure(problems: readonly unknown[], haveAllFailed: boolean): void {
     if (this.#shutdownController.signal.aborted) return
-    for (const each of problems) if (haveAllFailed || !isUnreachable(each)) this.#warn(each)
+    for (const each of problems) if (haveAllFailed || !isUnreachable(each)) this.#warn(toReportedError(each))
     clearTimeout(this.#retryTimer)
     this.#retryTimer = setTimeout(() => this.schedule(), this.#retryDelayMs).unref()
     const maxDelayMs = problems.some((each) => each instanceof NameTaken)
@@ -224,6 +225,8 @@ export class Registration {
       metadata: [...metadata],
       key,
       lease: this.#leaseMs,
+      // Distinguishes a name that is taken from other refusals
+      safe: true,
       ...(data && { data }),
       ...legacyFields,
     }
@@ -244,7 +247,7 @@ export class Registration {
     if (problems.length === 0) this.#handleSuccess()
     else this.#handleFailure(problems, haveAllFailed)
     if (haveAllFailed && problems.length > 0)
-      throw problems.find((each) => !isUnreachable(each)) ?? problems[0]
+      throw toReportedError(problems.find((each) => !isUnreachable(each)) ?? problems[0])
   }
 
   /** Unregisters the daemon, and closes the connections to the nameservers. */
@@ -263,6 +266,11 @@ export class Registration {
     )
     await this.#context.close()
   }
+}
+
+/** Returns the error that the program sees. For a daemon, each refusal of its name is an `AccessDenied`. */
+function toReportedError(problem: unknown): unknown {
+  return problem instanceof NameTaken ? new AccessDenied(problem.message) : problem
 }
 
 /**

@@ -22,6 +22,12 @@ const MAX_PAUSE_MESSAGES = 8192
  * be faster than spinning, so the wait counts as failed.
  */
 const SLOW_YIELD_MS = 0.5
+/**
+ * A wait that never yields the core is needless, because the thread would not have slept, as with a peer in the
+ * same thread. After this many in a row, spinning is paused for {@link NEEDLESS_PAUSE_MESSAGES}.
+ */
+const MAX_NEEDLESS_WAITS = 32
+const NEEDLESS_PAUSE_MESSAGES = 512
 
 /** The message source that a {@link Spinner} polls. */
 export interface SpinTarget {
@@ -59,6 +65,7 @@ export class Spinner {
   /** The number of messages that must arrive before spinning resumes. */
   #pause = 0
   #nextPause = MIN_PAUSE_MESSAGES
+  #waitsSinceYield = 0
   #isScheduled = false
 
   constructor(microseconds: number, target: SpinTarget) {
@@ -70,12 +77,14 @@ export class Spinner {
   /** Does not spin for the next messages. */
   pause(messages: number): void {
     this.#pause = messages
+    this.#waitsSinceYield = 0
   }
 
   /** Begins a wait, unless one is under way or spinning is paused. */
   begin(): void {
     if (this.#wait || this.#pause > 0) return
     this.#wait = { start: monotonicTime(), spun: 0 }
+    this.#waitsSinceYield++
     this.#schedule()
   }
 
@@ -85,6 +94,7 @@ export class Spinner {
     if (wait && wait.spun > 0 && monotonicTime() < wait.start + this.#limit) this.#recordHit()
     else if (wait) this.#recordMiss(wait)
     if (this.#pause > 0) this.#pause--
+    else if (this.#waitsSinceYield >= MAX_NEEDLESS_WAITS) this.pause(NEEDLESS_PAUSE_MESSAGES)
   }
 
   #recordHit(): void {
@@ -126,6 +136,7 @@ export class Spinner {
       if (this.#wait !== wait) return
       if (!isWaiting) break
       const hasYielded = this.#target.yieldCore()
+      if (hasYielded) this.#waitsSinceYield = 0
       const now = monotonicTime()
       wait.spun += now - before
       if (now - before > SLOW_YIELD_MS) this.#recordMiss(wait)

@@ -54,6 +54,26 @@ describe('the option spin', () => {
     },
   )
 
+  itIf('a default for spin', HAS_DEFAULT)('does not keep the process alive after unref()', async () => {
+    // With a stopped clock, spinning for the missing reply would never end
+    const { code, stdout, stderr } = await runCode(`
+      import { socket } from '$src/v5-compat.ts'
+      process.uptime = () => 1
+      const server = socket('rep').bindSync('tcp://127.0.0.1:*')
+      const client = socket('req').connect(server.last_endpoint)
+      let replies = 0
+      server.on('message', (request) => {
+        if (replies < 40) server.send(request)
+      })
+      client.on('message', () => {
+        if (++replies === 40) for (const each of [server, client]) each.unref()
+        client.send('request')
+      })
+      client.send('request')
+      process.on('exit', () => console.log(replies))`)
+    assert.deepEqual([code, stdout, stderr], [0, '40\n', ''])
+  })
+
   it('accepts only integers from 0 to 10000', () => {
     const socket = new Pull({ spin: 10_000 })
     for (const spin of [-1, 0.5, 10_001, Number.NaN])

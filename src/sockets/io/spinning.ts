@@ -61,7 +61,8 @@ export class Spinning {
 
   /** Called when a call begins or continues to wait. */
   onWait(): void {
-    if (this.#isChosen || this.#core.hasSent) this.#spinner?.begin()
+    // Spinning keeps the process alive
+    if (this.#isChosen || (this.#core.hasSent && this.#core.keepsAlive)) this.#spinner?.begin()
     this.#core.hasSent = false
   }
 

@@ -9,6 +9,12 @@ const DESK = 'com.foo.desk'
 const who = (): unknown => current().session.get('user') ?? 'nobody'
 const logIn = (): void => void current().session.set('user', 'ada')
 
+class Visitor {
+  who(): string {
+    return 'a visitor'
+  }
+}
+
 /** Calls a method as a new user, and resolves to its result or to the message of its refusal. */
 type Call = (name: string, method: string) => Promise<unknown>
 
@@ -16,10 +22,10 @@ describe('a session that several users would share', () => {
   const { also, context, daemon: start } = useFixtures()
   let nameserver: string
 
-  async function serve(options: ProvideOptions = {}): Promise<Daemon> {
+  async function serve(options: ProvideOptions = {}, target: object = { logIn, who }): Promise<Daemon> {
     nameserver = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' })).address
     const daemon = await start({ nameserver })
-    daemon.provide(LOGIN, { logIn, who }, options)
+    daemon.provide(LOGIN, target, options)
     daemon.provide(DESK, { who })
     await daemon.registered
     return daemon
@@ -79,6 +85,14 @@ describe('a session that several users would share', () => {
         await call(LOGIN, 'logIn')
         assertRefused(await call(LOGIN, 'who'))
         assertRefused(await call(DESK, 'who'))
+      })
+
+      it("is refused for a class until it is provided without instance: 'session'", async () => {
+        const options = { sessions: false, methods: { who: {} } }
+        await serve({ ...options, instance: 'session' }, Visitor)
+        assert.match(String(await (await connect({}))(LOGIN, 'who')), /without instance: 'session'/)
+        await serve(options, Visitor)
+        assert.equal(await (await connect({}))(LOGIN, 'who'), 'a visitor')
       })
 
       for (const [title, provideOptions, options] of [

@@ -20,6 +20,7 @@ const isSomewhatSlower = (ratio: number) => isSlower(ratio) && isClose(ratio)
 
 const CLAIMS: [page: string, words: string, ratio: Cell, holds: (ratio: number) => boolean][] = [
   ['README.md', 'For 1 MiB, the two are close', zeromq('both-ends', '1 MiB'), isClose],
+  ['README.md', 'Round trips are several times as fast', zeromq('round-trip', 'czmq'), isSeveral],
   ['README.md', 'creates sockets faster', zeromq('ordinary', 'new socket, connect and close'), isSlower],
   ['README.md', 'ahead when sending 1 MiB', zeromq('large', '1 MiB, a new buffer each time'), isSlower],
   ['README.md', 'to a fast receiver', zeromq('large', '1 MiB, the same buffer'), isSlower],

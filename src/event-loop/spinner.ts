@@ -12,7 +12,7 @@ const INITIAL_ATTEMPTS = 3
  * the thread occasionally loses a time slice.
  */
 const MAX_SAVED_MS = 10
-/** The cost of a wait whose message arrives before it spins, as from a socket of the same thread. */
+/** The cost of a wait that never yields the core, because the thread would not have slept anyway. */
 const NEEDLESS_WAIT_MS = 0.003
 /** The length of the first pause, in messages. Each further pause is twice as long, until spinning pays again. */
 const MIN_PAUSE_MESSAGES = 32
@@ -22,12 +22,6 @@ const MAX_PAUSE_MESSAGES = 8192
  * be faster than spinning, so the wait counts as failed.
  */
 const SLOW_YIELD_MS = 0.5
-/**
- * A wait that never yields the core is needless, because the thread would not have slept, as with a peer in the
- * same thread. After this many in a row, spinning is paused for {@link NEEDLESS_PAUSE_MESSAGES}.
- */
-const MAX_NEEDLESS_WAITS = 32
-const NEEDLESS_PAUSE_MESSAGES = 512
 
 /** The message source that a {@link Spinner} polls. */
 export interface SpinTarget {
@@ -65,7 +59,6 @@ export class Spinner {
   /** The number of messages that must arrive before spinning resumes. */
   #pause = 0
   #nextPause = MIN_PAUSE_MESSAGES
-  #waitsSinceYield = 0
   #isScheduled = false
 
   constructor(microseconds: number, target: SpinTarget) {
@@ -77,14 +70,12 @@ export class Spinner {
   /** Does not spin for the next messages. */
   pause(messages: number): void {
     this.#pause = messages
-    this.#waitsSinceYield = 0
   }
 
   /** Begins a wait, unless one is under way or spinning is paused. */
   begin(): void {
     if (this.#wait || this.#pause > 0) return
     this.#wait = { start: monotonicTime(), spun: 0 }
-    this.#waitsSinceYield++
     this.#schedule()
   }
 
@@ -94,7 +85,6 @@ export class Spinner {
     if (wait && wait.spun > 0 && monotonicTime() < wait.start + this.#limit) this.#recordHit()
     else if (wait) this.#recordMiss(wait)
     if (this.#pause > 0) this.#pause--
-    else if (this.#waitsSinceYield >= MAX_NEEDLESS_WAITS) this.pause(NEEDLESS_PAUSE_MESSAGES)
   }
 
   #recordHit(): void {
@@ -135,12 +125,11 @@ export class Spinner {
       const isWaiting = this.#target.poll()
       if (this.#wait !== wait) return
       if (!isWaiting) break
-      const hasYielded = this.#target.yieldCore()
-      if (hasYielded) this.#waitsSinceYield = 0
+      if (!this.#target.yieldCore()) return
       const now = monotonicTime()
       wait.spun += now - before
       if (now - before > SLOW_YIELD_MS) this.#recordMiss(wait)
-      if (!hasYielded || this.#wait !== wait) return
+      if (this.#wait !== wait) return
       before = now
     }
     this.#recordMiss(wait)

@@ -109,15 +109,6 @@ describe('Spinner', () => {
     assert.ok(spun < now / 10, `${spun} of ${now} µs`)
   })
 
-  it('pauses after 32 messages in a row for which the thread would not have slept', async () => {
-    await waits(31, 0)
-    assert.equal(await wait(21), 21)
-    await waits(31, 0)
-    assert.equal(await wait(21), 21)
-    await waits(32, 0)
-    assert.equal((await waits(600, 21)).findIndex(Boolean), 512)
-  })
-
   it('stays paused however often begin() is called', async () => {
     await waits(4, 1000)
     const before = yields

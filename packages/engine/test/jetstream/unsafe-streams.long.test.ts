@@ -47,7 +47,10 @@ describeNats('a queue whose server cannot keep its promises', (nats) => {
       direction === 'toClient' ? rewrite(lines) : lines,
     )
   })
-  after(() => Promise.all([engines.close(), client.close(), link[Symbol.dispose]()]))
+  after(async () => {
+    link[Symbol.dispose]()
+    await Promise.all([engines.close(), client.close()])
+  })
   beforeEach(() => {
     options = nats().createQueueOptions({ servers: link.servers })
   })

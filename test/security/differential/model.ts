@@ -28,6 +28,8 @@ export interface Server {
   readonly mechanism: Mechanism
   readonly domain: string
   readonly enforces: boolean
+  /** Whether an authenticator has ended since the server was bound. Only the native package notices that. */
+  hasLostAuthenticator: boolean
   /**
    * The options that were passed to `curveServer`, if any. `allow` becomes null when the authenticator is
    * closed.
@@ -73,13 +75,19 @@ export function expectedResult(state: State, server: Server, client: Client): Re
   const { authenticator } = state
   const anonymous = { status: 200, user: '', name: '' } as const
   if (client.mechanism !== server.mechanism) return { status: CLOSED }
-  if (!authenticator) return server.mechanism === 'PLAIN' || server.enforces ? { status: CLOSED } : anonymous
   if (server.mechanism === 'NULL' && server.domain === '') return anonymous
+  if (!authenticator) return needsAuthenticator(server) ? { status: CLOSED } : anonymous
   if (!allowsAddress(authenticator)) return { status: 400 }
   if (server.mechanism === 'NULL') return anonymous
   const decide = server.mechanism === 'PLAIN' ? decidePlain : decideCurve
   const result = decide({ ...state, authenticator }, server, client)
   return result.status === 200 && authenticator.rejects === client.person ? { status: 400 } : result
+}
+
+/** Whether the server admits no client while its context has no authenticator. */
+export function needsAuthenticator({ mechanism, domain, enforces, hasLostAuthenticator }: Server): boolean {
+  if (mechanism === 'NULL' && domain === '') return false
+  return mechanism === 'PLAIN' || enforces || hasLostAuthenticator
 }
 
 type AuthenticatedState = State & { authenticator: AuthenticatorState }

@@ -8,6 +8,7 @@ import {
   Pull,
   types,
 } from '../../../src/index.ts'
+import { isPatched } from '../../helpers/patched.ts'
 import type { Random } from '../../helpers/random.ts'
 import { service } from '../scene.ts'
 import { attempt, type Target } from './attempt.ts'
@@ -19,6 +20,7 @@ import {
   deniesAllowed,
   entriesOf,
   expectedResult,
+  needsAuthenticator,
   PEOPLE,
   type Person,
   type RANGES,
@@ -144,6 +146,7 @@ export class Script {
 
   async #close(): Promise<string> {
     this.#authenticator?.close()
+    if (this.#authenticator && isPatched) for (const each of this.#servers) each.hasLostAuthenticator = true
     this.#authenticator = this.#state.authenticator = null
     for (const { own } of this.#servers) if (own) own.allow = null
     await this.#options.askC?.('close')
@@ -224,7 +227,9 @@ export class Script {
     if (this.#servers.length === MAX_SERVERS) this.#log.push(await this.#closeServer())
     const mechanism = this.#random.pick('NULL', 'PLAIN', 'CURVE', 'CURVE', 'CURVE', 'CURVE')
     const name = this.#random.pick('', 'x', 'x', 'x', 'y')
-    const socket = new Pull({ context: this.#context, linger: 0, zapDomain: name || null })
+    // Beside address rules, a server without a mechanism or domain must say that it is open
+    const zapDomain = name || (mechanism === 'NULL' ? '' : null)
+    const socket = new Pull({ context: this.#context, linger: 0, zapDomain })
     // The CURVE servers of a domain are all set up by `curveServer`, or none is
     const peer = this.#servers.find((each) => each.mechanism === 'CURVE' && name && each.domain === name)
     const mayBeOwn = this.#options.level === 'classes' && mechanism === 'CURVE'
@@ -240,6 +245,7 @@ export class Script {
       mechanism,
       domain: socket.zapDomain ?? '',
       enforces,
+      hasLostAuthenticator: false,
       own,
     }
     this.#servers.push({ ...server, socket, ours: await bind(socket), theirs: await this.#serveInC(server) })
@@ -291,7 +297,7 @@ export class Script {
     const { counts } = this.#options
     const client = this.#pickClient(server)
     // Skip this case, because libzmq leaves the handshake open until it times out after 30 s
-    if (server.mechanism === 'NULL' && server.enforces && !this.#state.authenticator) return
+    if (server.mechanism === 'NULL' && needsAuthenticator(server) && !this.#state.authenticator) return
     const ours = await attempt(this.#clientContext, client, server.ours)
     const describe = (judge: string, result: object) =>
       `${this.#log.join('\n')}\n${JSON.stringify(client)} to server ${server.id}: ${JSON.stringify(ours)}; ${judge}: ${JSON.stringify(result)}`
@@ -303,6 +309,8 @@ export class Script {
       each !== server && each.mechanism === 'CURVE' && each.domain === server.domain
     if (server.mechanism === 'CURVE' && this.#servers.some(sharesDomain)) counts.inSharedDomain++
     if (!isComparable || !server.theirs) return
+    // libczmq's server has the system's libzmq, with which it opens when its authenticator ends
+    if (server.hasLostAuthenticator && !this.#state.authenticator) return
     let theirs = await attempt(this.#clientContext, client, server.theirs)
     counts.comparedWithC++
     // Allow for two known differences: libczmq never uses status 300, and sets no User-Id if it allows any

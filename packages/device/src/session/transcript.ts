@@ -1,7 +1,7 @@
 /*
  * Transcripts are text that people can read and edit:
  *
- *     === telnet://ops@sw1.example.org, 2026-05-04T13:05:11.804Z
+ *     === telnet://ops@sw1.example.org, 2026-05-04T13:05:11.804Z, format 1
  *     13:05:12.345 < Username:
  *     13:05:12.346 > ops
  *
@@ -21,8 +21,12 @@ export interface Step {
   readonly isLast: boolean
   /** The exit status with which the session ended, if it was recorded. */
   readonly status?: number
+  /** The format that the session's title names, if any. */
+  readonly format?: number
 }
 
+/** The format of new sessions. It tells a replay which rules the recording has followed. */
+export const FORMAT = 1
 const TITLE_PREFIX = '=== '
 const END_LINE = '=== ended by the device'
 const STATUS_PREFIX = '=== exit status '
@@ -118,8 +122,9 @@ export function parseTranscript(text: string): Step[][] {
     if (line === END_LINE && last !== undefined) last.isLast = true
     else if (last?.isLast && line.startsWith(STATUS_PREFIX))
       last.status = Number(line.slice(STATUS_PREFIX.length))
-    else if (line.startsWith(TITLE_PREFIX)) beginSession(sessions)
-    else if (mark === '>') current().push({ ...emptyStep(), typed: parseTyped(content, index + 1) })
+    else if (line.startsWith(TITLE_PREFIX)) beginSession(sessions, parseFormat(line))
+    else if (mark === '>')
+      current().push({ ...emptyStep(last?.format), typed: parseTyped(content, index + 1) })
     else if (mark === undefined)
       throw new SyntaxError(`line ${index + 1} does not begin with "<", ">" or "*"`)
     else {
@@ -144,12 +149,19 @@ interface Draft {
   later: string[]
   isLast: boolean
   status?: number
+  format?: number
 }
 
-const emptyStep = (): Draft => ({ typed: null, lines: [], later: [], isLast: false })
+function emptyStep(format = 0): Draft {
+  return { typed: null, lines: [], later: [], isLast: false, ...(format > 0 && { format }) }
+}
 
-function beginSession(sessions: Draft[][]): Draft[] {
-  const session: Draft[] = [emptyStep()]
+function parseFormat(title: string): number {
+  return Number(/, format (\d+)\s*$/.exec(title)?.[1] ?? 0)
+}
+
+function beginSession(sessions: Draft[][], format?: number): Draft[] {
+  const session: Draft[] = [emptyStep(format)]
   sessions.push(session)
   return session
 }

@@ -75,6 +75,18 @@ describeNeeding(PROGRAMS, 'a script ends with its inner shell:', () => {
       equal(await host('dash\ntrue\nexit\ntest ! -e ran && echo $level'), 'outer')
     }))
 
+  it('fails in a replay too, even if the skipped line is the next recorded one', () =>
+    withShell('dash', {}, async ({ host, home }) => {
+      const check = async (each: Device) => {
+        await rejects(each('dash\ntrue && exit\necho rest'), /exit on a line of its own/)
+        await each.open()
+        equal(await each('echo rest'), 'rest')
+      }
+      await check(host)
+      await using replayed = device(`replay://${home}/transcript`)
+      await check(replayed)
+    }))
+
   it('goes on in the outer shell after open()', () =>
     withShell('dash', {}, async ({ host }) => {
       await host('level=outer\ndash\ntrue && exit')

@@ -1,7 +1,8 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
-import { device, Inventory } from '../../src/index.ts'
+import { type Device, device, Inventory } from '../../src/index.ts'
 import { startAgentFor } from '../bed/agent.ts'
 import { startBox } from '../bed/box.ts'
 import { fixedScript, type Script, type ScriptedSession, withScript } from '../bed/scripted.ts'
@@ -202,18 +203,38 @@ describe('during a trial commit of VyOS,', () => {
       equal(typed.includes('save'), true)
     }))
 
-  it('a replay sends the lines and the save that its transcript has', async () => {
+  it('a replay sends the lines and the save if its transcript has no format', async () => {
     const file = join(folder(), 'trial.txt')
     await withScript(script, { driver: 'vyos' }, async ({ host }) => {
       host.record(file)
       await host.configure('set a', { confirm: 5 })
       for (const line of ['configure', 'save', 'set b', 'commit', 'exit']) await host(line)
     })
+    writeFileSync(file, readFileSync(file, 'utf8').replace(', format 1', ''))
 
     await using replayed = device({ url: `replay://${file}`, driver: 'vyos' })
     await replayed.configure('set a', { confirm: 5 })
     await replayed.save()
     equal((await replayed.configure('set b')).at(-1)?.command, 'commit')
+  })
+
+  it('a replay refuses the lines and the save that its recording has sent only after confirm()', async () => {
+    const file = join(folder(), 'refused.txt')
+    const check = async (host: Device) => {
+      await host.configure('set a', { confirm: 5 })
+      await rejects(host.configure('set b'), PENDING)
+      await rejects(host.save(), PENDING)
+      await host.confirm()
+      await host.configure('set b')
+      await host.save()
+    }
+    await withScript(script, { driver: 'vyos' }, ({ host }) => {
+      host.record(file)
+      return check(host)
+    })
+
+    await using replayed = device({ url: `replay://${file}`, driver: 'vyos' })
+    await check(replayed)
   })
 })
 

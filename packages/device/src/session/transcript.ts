@@ -1,7 +1,7 @@
 /*
  * Transcripts are text that people can read and edit:
  *
- *     === telnet://ops@sw1.example.org, 2026-05-04T13:05:11.804Z, format 1
+ *     === telnet://ops@sw1.example.org, 2026-05-04T13:05:11.804Z, format 2
  *     13:05:12.345 < Username:
  *     13:05:12.346 > ops
  *
@@ -26,7 +26,7 @@ export interface Step {
 }
 
 /** The format of new sessions. It tells a replay which rules the recording has followed. */
-export const FORMAT = 1
+export const FORMAT = 2
 const TITLE_PREFIX = '=== '
 const END_LINE = '=== ended by the device'
 const STATUS_PREFIX = '=== exit status '
@@ -152,12 +152,13 @@ interface Draft {
   format?: number
 }
 
-function emptyStep(format = 0): Draft {
-  return { typed: null, lines: [], later: [], isLast: false, ...(format > 0 && { format }) }
+function emptyStep(format?: number): Draft {
+  return { typed: null, lines: [], later: [], isLast: false, ...(format !== undefined && { format }) }
 }
 
-function parseFormat(title: string): number {
-  return Number(/, format (\d+)\s*$/.exec(title)?.[1] ?? 0)
+function parseFormat(title: string): number | undefined {
+  const match = /, format (\d+)\s*$/.exec(title)
+  return match ? Number(match[1]) : undefined
 }
 
 function beginSession(sessions: Draft[][], format?: number): Draft[] {

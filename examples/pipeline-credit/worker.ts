@@ -5,7 +5,7 @@
  *     node build/examples/pipeline-credit/worker.js FOLDER NAME [MILLISECONDS-OF-WORK [VENTILATOR SINK]]
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Dealer, Push } from 'czmq'
+import { CzmqError, Dealer, Push } from 'czmq'
 import { LINK_OPTIONS, LINK_TIMEOUT_MS, SINK_ADDRESS, secureClient, VENTILATOR_ADDRESS } from './common.ts'
 
 /** The maximum number of unacknowledged tasks. More than one hides network latency. */
@@ -29,14 +29,19 @@ tasks.connect(ventilatorAt)
 results.connect(sinkAt)
 console.log(`${name}: started`)
 
-for await (const [command, task] of tasks) {
-  if (String(command) === 'bye') break
-  console.log(`${name}: working on ${task}`)
-  await sleep(Number(work))
-  await results.send([String(task), String(Number(task) ** 2), name])
+try {
+  for await (const [command, task] of tasks) {
+    if (String(command) === 'bye') break
+    console.log(`${name}: working on ${task}`)
+    await sleep(Number(work))
+    await results.send([String(task), String(Number(task) ** 2), name])
+  }
+  tasks.close()
+  results.close()
+} catch (error) {
+  // A call can fail with EACCES before the event arrives, whose listener in secureClient reports it and exits
+  if (!(error instanceof CzmqError && error.code === 'EACCES')) throw error
 }
-tasks.close()
-results.close()
 
 function leave(): void {
   if (tasks.closed) return

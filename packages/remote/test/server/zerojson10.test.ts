@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { Certificate, Dealer, Request, Router } from 'czmq'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
+import { isPatched } from '../../../../test/helpers/patched.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import {
   behavior,
@@ -341,7 +342,11 @@ describe('calls to a ZeroJSON 1.0 service', () => {
     const work = (address: string, timeout: number) =>
       invoke(context({ timeout }).connect(address, 'com.foo.it', { version: '1.0' }), 'work')
     assert.equal(await work(`${daemon.address}#${certificate.publicKey}`, 30_000), 1)
-    await assert.rejects(work(daemon.address, 100), { name: /^(Timeout|ConnectionLost)$/ })
+
+    // With a system's libzmq, no call reports a failed handshake
+    if (isPatched)
+      await assert.rejects(work(daemon.address, 60_000), { name: 'ConnectionLost', message: /needs #<key>/ })
+    else await assert.rejects(work(daemon.address, 100), { name: 'Timeout' })
   })
 })
 

@@ -67,10 +67,15 @@ describe("a user's own driver", () => {
       return withScript({ ...SCRIPT, echo }, { driver: 'olt-with-remarks' }, async ({ host }) => {
         if (method === 'run') await host.run('setup')
         const replies: Reply[] = []
-        await captureWarnings(async () => {
-          for (const line of ['vlan 2 name Büro', 'vlan 3 name Küche', 'vlan 2 name Buero'])
-            replies.push(...[await host[method](line)].flat())
-        })
+        const counts: number[] = []
+        for (const line of ['vlan 2 name Büro', 'vlan 3 name Küche', 'vlan 2 name Buero']) {
+          const warnings = await captureWarnings(async () =>
+            replies.push(...[await host[method](line)].flat()),
+          )
+          counts.push(warnings.filter((each) => each.includes('non-ASCII')).length)
+        }
+        // The caller of run() gets the reply, and judges it
+        deepEqual(counts, method === 'configure' ? [1, 1, 0] : [0, 0, 0])
         deepEqual(verdictsOf(replies), [
           ['vlan 2 name Büro', false, true],
           ['vlan 3 name Küche', false, true],

@@ -62,7 +62,7 @@ describe('parseRows', () => {
     writeFileSync(join(folder(), 'templates/latin'), VLANS.replace('(p', '(\xfc'), 'latin1')
     throws(
       () => parseRows('', origin, 'latin'),
-      /InvalidTemplate: .*latin cannot be read: line \d+ is not UTF-8/,
+      /InvalidTemplate: .*latin cannot be read: line 1 is not UTF-8/,
     )
     const command = 'show clock'
     throws(

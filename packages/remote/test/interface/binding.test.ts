@@ -171,7 +171,7 @@ describe('the arguments of a call', () => {
     for (const args of [[], {}])
       await assert.rejects(invoke(proxy, 'search', args), /requires argument 'query'/)
     await assert.rejects(invoke(proxy, 'store', {}), /requires argument 'bytes'$/)
-    await assert.rejects(invoke(proxy, 'words', ['a', 2]), /: \w+\.1: not a string/)
+    await assert.rejects(invoke(proxy, 'words', ['a', 2]), /: words\.1: not a string/)
     for (const at of ['2030-02-30', '2030-01-01T10:00:00', '1', 0])
       await assert.rejects(invoke(proxy, 'book', [at, 1]), /: at: not a date/)
     for (const seats of [1.5, 2 ** 53, '', '0x1'])

@@ -96,7 +96,10 @@ function hasUnreportedLoss(): boolean {
   return hasDiscarded() === 1
 }
 
-/** An unpatched libzmq reports nothing, but it waits until the end of a linger only if messages are left. */
+/**
+ * An unpatched libzmq reports nothing, but it waits until the end of a linger only if messages are left, or if a peer
+ * never answers the handshake.
+ */
 function hasWaitedUntil(end: number, start: number): boolean {
   const delay = monotonicTime() - end
   return start + MIN_WAIT_MS < end && delay >= -TIMER_ERROR_MS && delay <= MAX_DELAY_MS

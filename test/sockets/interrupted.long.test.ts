@@ -4,8 +4,8 @@ import { EVENT_LOOPS } from '../helpers/tools.ts'
 
 const expected = {
   questions: ['still report correctly that they are not readable or writable', '0'],
-  proxy: ['lose no frame in a proxy', '2000'],
-  receive: ['deliver each message to the call that waits for it', '300'],
+  proxy: ['lose no frame in a proxy', '10000'],
+  receive: ['deliver each message to the call that waits for it', '2000'],
 } as const
 
 for (const backend of EVENT_LOOPS) {

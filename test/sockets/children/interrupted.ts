@@ -7,6 +7,8 @@ import { Proxy, Pull, Push, pollOnce } from '../../../src/index.ts'
 import { koffi } from '../../../src/raw/library/koffi.ts'
 
 const SIGALRM = constants.signals.SIGALRM
+/** A virtual machine can need 30 µs to deliver a signal. An interval near that leaves the program no time. */
+const INTERVAL_MICROSECONDS = 200n
 const FRAME_COUNT = 10
 const WAIT_OPTIONS = { timeout: 60_000 }
 
@@ -25,8 +27,8 @@ const scenarios: Record<string, () => Promise<unknown>> = {
     using pull = new Pull()
     using push = new Push()
     let wrong = 0
-    interrupt(30n)
-    for (let count = 0; count < 3000; count++) wrong += Number(pull.readable) + Number(push.writable)
+    interrupt(INTERVAL_MICROSECONDS)
+    for (let count = 0; count < 20_000; count++) wrong += Number(pull.readable) + Number(push.writable)
     for (let count = 0; count < 20; count++)
       wrong += (await pollOnce([pull], { timeout: 1 }).catch(() => [])).length
     interrupt(0n)
@@ -40,9 +42,9 @@ const scenarios: Record<string, () => Promise<unknown>> = {
     sink.connect(await back.bind('inproc://back'))
     const proxy = new Proxy(front, back)
     const running = proxy.run()
-    interrupt(30n)
+    interrupt(INTERVAL_MICROSECONDS)
     let whole = 0
-    for (let round = 0; round < 20; round++) {
+    for (let round = 0; round < 100; round++) {
       const frames = Array.from({ length: FRAME_COUNT }, (_, index) => `${round}.${index}`)
       for (let count = 0; count < 100; count++) await source.send(frames)
       for (let count = 0; count < 100; count++) {
@@ -63,9 +65,9 @@ const scenarios: Record<string, () => Promise<unknown>> = {
     using pull = new Pull()
     using push = new Push()
     push.connect(await pull.bind('inproc://waiting'))
-    interrupt(30n)
+    interrupt(INTERVAL_MICROSECONDS)
     let received = 0
-    for (let count = 0; count < 300; count++) {
+    for (let count = 0; count < 2000; count++) {
       const waiting = pull.receive(WAIT_OPTIONS)
       await push.send(String(count))
       if (String(await waiting) === String(count)) received++

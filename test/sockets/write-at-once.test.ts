@@ -59,24 +59,20 @@ describeOnLinux('a message that follows a received one', () => {
     it('waits for the next connection if the peer has just left, and raises no SIGPIPE', async () => {
       const rounds = 30
       const signals: string[] = []
-      const onSignal = (name: string): number => signals.push(name)
-      process.on('SIGPIPE', onSignal)
-      try {
-        const { dealer, received } = await connectDealer()
-        const countRequests = (): number => received().split('request').length - 1
-        for (const round of upTo(rounds)) {
-          const [link] = (await once(server, 'ready')) as [Socket]
-          link.write(encode('reply'))
-          await dealer.receive()
-          await until(() => countRequests() === round)
-          await until(isIoAsleep)
-          link.destroy()
-          dealer.trySend('request')
-        }
-        await until(() => countRequests() === rounds)
-      } finally {
-        process.off('SIGPIPE', onSignal)
+      // The listener stays: without it, Node no longer ignores SIGPIPE, and a later test can die of one
+      process.on('SIGPIPE', (name) => signals.push(name))
+      const { dealer, received } = await connectDealer()
+      const countRequests = (): number => received().split('request').length - 1
+      for (const round of upTo(rounds)) {
+        const [link] = (await once(server, 'ready')) as [Socket]
+        link.write(encode('reply'))
+        await dealer.receive()
+        await until(() => countRequests() === round)
+        await until(isIoAsleep)
+        link.destroy()
+        dealer.trySend('request')
       }
+      await until(() => countRequests() === rounds)
       assert.deepEqual(signals, [])
     })
 

@@ -13,7 +13,8 @@ import {
   zstr,
 } from '../../src/index.ts'
 import type { Socket } from '../../src/sockets/base/socket.ts'
-import { describePatched } from '../helpers/patched.ts'
+import { describePatched, isPatched } from '../helpers/patched.ts'
+import { itIf } from '../helpers/skip.ts'
 import { closeAll, freeAddress, join, nextEvent, nextIteration, open } from '../sockets/ends.ts'
 
 describe('CURVE handshakes:', () => {
@@ -46,7 +47,8 @@ describe('CURVE handshakes:', () => {
     for (let attempt = 0; attempt < 3; attempt++) assert.ok(await nextEvent(client, 'disconnect'))
   })
 
-  it('a rejected Publisher still accepts messages', async () => {
+  // With a native package, its sends fail: see sockets/lost-peers.test.ts
+  itIf('an unpatched libzmq', !isPatched)('a rejected Publisher still accepts messages', async () => {
     const [server, client] = [open(new Subscriber({ context })), open(new Publisher({ context }))]
     curveServer(server, { certificate, allow: [] })
     curveClient(client, { serverKey })

@@ -50,7 +50,8 @@ describe('an essential option that is turned on too late', () => {
     ['routingId', 'ada', 'connect'],
   ] as const)
     it(`is refused for the classes only if the endpoint needs it: ${name} after ${action}`, () => {
-      using bound = new Dealer({ context: scene.context })
+      // With probeRouter it has a message, for which a system's libzmq can wait forever if the peer closes too
+      using bound = new Dealer({ context: scene.context, linger: 0 })
       using connected = new Dealer({ context: scene.context, linger: 0 })
       connected.connect(bound.bindSync(ANY))
       const [missing, other] = action === 'bind' ? [bound, connected] : [connected, bound]

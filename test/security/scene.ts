@@ -3,13 +3,13 @@ import {
   Certificate,
   Context,
   type CurveServerOptions,
-  type CzmqError,
   curveClient,
   curveServer,
   Pull,
   Push,
   type Socket,
 } from '../../src/index.ts'
+import { queueUnlessRejected } from '../helpers/refusal.ts'
 import { until } from '../helpers/until.ts'
 
 /** Less than libzmq's 30 s for a handshake, after which every refused client would retry. */
@@ -83,12 +83,7 @@ export class Scene {
 export function greet(client: Push, address: string): Push {
   client.events
   client.connect(address)
-  try {
-    client.trySend('hello')
-  } catch (error) {
-    // The client may have been rejected already
-    if ((error as CzmqError).code !== 'EACCES') throw error
-  }
+  queueUnlessRejected(client, 'hello')
   return client
 }
 

@@ -8,6 +8,7 @@ import { Dealer, Pull, Push, zctx, zmonitor, zmq, zsock, zsocket } from '../../s
 import { freshFolder } from '../helpers/folder.ts'
 import { isLinux } from '../helpers/linux.ts'
 import { LOOPBACK } from '../helpers/loopback.ts'
+import { freePort } from '../helpers/port.ts'
 
 /** Binding and connecting, as far as the three socket APIs behave alike. */
 
@@ -117,9 +118,7 @@ describe('a socket with endpoints', () => {
     it(`unbinds by the address that was passed to bind: ${name}`, async () => {
       const socket = open()
       for (const written of ['127.0.0.1', '*', '0.0.0.0', LOOPBACK, '[0:0::1]']) {
-        const first = await socket.bind('tcp://127.0.0.1:*')
-        await socket.unbind(first)
-        const address = `tcp://${written}:${portOf(first)}`
+        const address = `tcp://${written}:${await freePort('tcp')}`
         await socket.bind(address)
         await socket.unbind(address)
         await assert.rejects(async () => socket.unbind(address), { code: 'ENOENT' })
@@ -144,10 +143,10 @@ describe('a socket with endpoints', () => {
     })
 
     it(`binds at once to an address that this thread has just released: ${name}`, async () => {
-      // Let the system choose the port. With `*`, a zsock takes the lowest free port, which a test in another
-      // process could take while it is released
+      // A test in another process could take a port of `*` while it is released
+      const port = await freePort('tcp')
       const first = new Pull()
-      const port = portOf(await first.bind('tcp://127.0.0.1:*'))
+      await first.bind(`tcp://127.0.0.1:${port}`)
       first.close()
       const addresses = [`tcp://127.0.0.1:${port}`, `ipc://${join(folder(), 'socket')}`, 'inproc://attaching']
       if (isLinux) addresses.push(`ipc://@czmq-attaching-${process.pid}`)
@@ -166,7 +165,7 @@ describe('a socket with endpoints', () => {
   it('has freed the port when unbind resolves', async () => {
     using socket = new Pull()
     for (let round = 0; round < 20; round++) {
-      const address = await socket.bind('tcp://127.0.0.1:*')
+      const address = await socket.bind(`tcp://127.0.0.1:${await freePort('tcp')}`)
       assert.equal(await isFree(address), false)
       await socket.unbind(address)
       assert.equal(await isFree(address), true)

@@ -2,7 +2,7 @@
  * A broker between clients and workers, which need to know only its addresses. It distributes requests to the
  * workers round-robin, and routes each reply back to its client.
  *
- *     node build/examples/broker/broker.js [ADDRESS-FOR-CLIENTS [ADDRESS-FOR-WORKERS]]
+ *     node examples/broker/broker.ts [ADDRESS-FOR-CLIENTS [ADDRESS-FOR-WORKERS]]
  */
 import { Dealer, Router, Proxy as SocketProxy } from 'czmq'
 

@@ -2,7 +2,7 @@
  * A client of the broker. Sends each line of stdin as a request, and prints the reply or a timeout. A request
  * is lost if its worker dies; lazy-pirate shows how to retry.
  *
- *     seq 5 | node build/examples/broker/client.js [ADDRESS [MILLISECONDS-TO-WAIT]]
+ *     seq 5 | node examples/broker/client.ts [ADDRESS [MILLISECONDS-TO-WAIT]]
  *
  * Exit code: 0 if every request got a reply, otherwise 1.
  */

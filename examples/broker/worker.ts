@@ -2,7 +2,7 @@
  * A worker of the broker. Handles one request at a time. On SIGINT or SIGTERM, it finishes the current
  * request and exits.
  *
- *     node build/examples/broker/worker.js [ADDRESS [NAME [MILLISECONDS-OF-WORK]]]
+ *     node examples/broker/worker.ts [ADDRESS [NAME [MILLISECONDS-OF-WORK]]]
  */
 import { setTimeout } from 'node:timers/promises'
 import { Reply } from 'czmq'

@@ -2,7 +2,7 @@
  * Shares keys and values with other clients, and prints every change in its subtree. A line `KEY VALUE
  * [SECONDS]` on stdin sets a value, with an optional time to live. A line with only `KEY` removes the key.
  *
- *     node build/examples/clone/client.js [SUBTREE [MILLISECONDS-OF-SILENCE [SERVER...]]]
+ *     node examples/clone/client.ts [SUBTREE [MILLISECONDS-OF-SILENCE [SERVER...]]]
  *
  * At the end of its input, it waits until a server has confirmed all its changes.
  */

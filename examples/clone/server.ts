@@ -6,7 +6,7 @@
  * replicates it, and becomes ready when it falls silent. A ready server takes over when a client requests a
  * snapshot, which a client does only if it has lost the active server too.
  *
- *     node build/examples/clone/server.js [ADDRESS [MILLISECONDS-BETWEEN-HEARTBEATS [ADDRESS-OF-PEER]]]
+ *     node examples/clone/server.ts [ADDRESS [MILLISECONDS-BETWEEN-HEARTBEATS [ADDRESS-OF-PEER]]]
  */
 import { Publisher, Pull, Router } from 'czmq'
 import {

@@ -16,7 +16,7 @@ export interface Options {
   patience: number
 }
 
-export const USAGE = `Usage: node main.js NAME [--peers N] [--port PORT] [--interface NAME] [--group ADDRESS] [--patience SECONDS]
+export const USAGE = `Usage: node main.ts NAME [--peers N] [--port PORT] [--interface NAME] [--group ADDRESS] [--patience SECONDS]
 
 Finds other nodes in the local network, greets them, and exits when N of them have said hello.
 

@@ -2,9 +2,9 @@
  * Programs on a local network find and greet each other without knowing any address. Start two or more, on
  * one machine or on several:
  *
- *   node main.js Ada --peers 2
- *   node main.js Bob --peers 2
- *   node main.js Eve --peers 2
+ *   node main.ts Ada --peers 2
+ *   node main.ts Bob --peers 2
+ *   node main.ts Eve --peers 2
  *
  * Each node announces its TCP port with a UDP beacon. When a node discovers another, it connects a PUSH
  * socket to it and sends a greeting. The beacons of ZRE, the protocol of Zyre, work in the same way.

@@ -3,7 +3,7 @@
  * connection busy and bounds memory use. Received data is stored in a `.part` file, so the transfer can
  * resume after either side restarts.
  *
- *     node build/examples/file-transfer/client.js NAME [TO [ADDRESS [MILLISECONDS-TO-WAIT [ATTEMPTS]]]]
+ *     node examples/file-transfer/client.ts NAME [TO [ADDRESS [MILLISECONDS-TO-WAIT [ATTEMPTS]]]]
  *
  * Exit code: 0 if the file is complete, otherwise 1.
  */

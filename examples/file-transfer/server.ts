@@ -2,7 +2,7 @@
  * Serves the files of a folder in chunks, each on request. The client controls how many chunks are in flight,
  * so a slow client costs the server no memory.
  *
- *     node build/examples/file-transfer/server.js [FOLDER [ADDRESS]]
+ *     node examples/file-transfer/server.ts [FOLDER [ADDRESS]]
  */
 import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'

@@ -3,7 +3,7 @@
  * that replied last. After each pause without a reply, it also tries the next server, and it uses the first
  * reply. With a pause of 0, it sends to all servers at once (the "shotgun" model).
  *
- *     seq 5 | node build/examples/freelance/client.js MILLISECONDS-BEFORE-THE-NEXT MILLISECONDS-IN-ALL SERVER...
+ *     seq 5 | node examples/freelance/client.ts MILLISECONDS-BEFORE-THE-NEXT MILLISECONDS-IN-ALL SERVER...
  *
  * Exit code: 0 if every request got a reply, otherwise 1.
  */

@@ -1,7 +1,7 @@
 /**
  * One of several equivalent servers, which need not know about each other.
  *
- *     node build/examples/freelance/server.js [ADDRESS [NAME]]
+ *     node examples/freelance/server.ts [ADDRESS [NAME]]
  */
 import { Router } from 'czmq'
 

@@ -3,7 +3,7 @@
  * issues certificates, starts the service and its clients as processes, and revokes a certificate while the
  * service runs.
  *
- *     node build/examples/ironhouse/main.js
+ *     node examples/ironhouse/main.ts
  */
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

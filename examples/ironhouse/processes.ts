@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { extname, join } from 'node:path'
+import { join } from 'node:path'
 import { type CertificatePaths, getClientPath } from './certificates.ts'
 
 /** The service's child process. */
@@ -10,9 +10,9 @@ export interface Service {
   stop: () => Promise<void>
 }
 
-/** Starts another program of this folder, as TypeScript or JavaScript to match this file. */
+/** Starts another program of this folder. */
 function start(program: string, args: string[]): ChildProcess {
-  const file = join(import.meta.dirname, program + extname(import.meta.filename))
+  const file = join(import.meta.dirname, `${program}.ts`)
   return spawn(process.execPath, [...process.execArgv, file, ...args], {
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
   })

@@ -2,7 +2,7 @@
  * Forwards published messages, and keeps the last value of each topic. A new subscriber receives the cached
  * values immediately, instead of waiting for the next change.
  *
- *     node build/examples/last-value-cache/cache.js [ADDRESS-FOR-PUBLISHERS [ADDRESS-FOR-SUBSCRIBERS]]
+ *     node examples/last-value-cache/cache.ts [ADDRESS-FOR-PUBLISHERS [ADDRESS-FOR-SUBSCRIBERS]]
  */
 import { Subscriber, XPublisher } from 'czmq'
 

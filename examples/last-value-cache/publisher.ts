@@ -1,7 +1,7 @@
 /**
  * Publishes each line `TOPIC VALUE` of stdin to the cache.
  *
- *     echo 'weather.berlin sunny' | node build/examples/last-value-cache/publisher.js [ADDRESS]
+ *     echo 'weather.berlin sunny' | node examples/last-value-cache/publisher.ts [ADDRESS]
  */
 import { createInterface } from 'node:readline'
 import { XPublisher } from 'czmq'

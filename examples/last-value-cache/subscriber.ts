@@ -1,7 +1,7 @@
 /**
  * Subscribes to the cache, and prints the current values and later changes of all topics with a prefix.
  *
- *     node build/examples/last-value-cache/subscriber.js [ADDRESS [PREFIX]]
+ *     node examples/last-value-cache/subscriber.ts [ADDRESS [PREFIX]]
  */
 import { Subscriber } from 'czmq'
 

@@ -2,7 +2,7 @@
  * A client that survives server failures. Sends each line of stdin as a request, and retries on a new socket
  * after a timeout. The server may receive a request twice, so requests must be idempotent.
  *
- *     seq 5 | node build/examples/lazy-pirate/client.js [ADDRESS [MILLISECONDS-TO-WAIT [ATTEMPTS]]]
+ *     seq 5 | node examples/lazy-pirate/client.ts [ADDRESS [MILLISECONDS-TO-WAIT [ATTEMPTS]]]
  *
  * Exit code: 0 if every request got a reply, otherwise 1.
  */

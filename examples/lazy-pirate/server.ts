@@ -2,7 +2,7 @@
  * A server that replies in upper case. It may be stopped, killed or restarted at any time, because its
  * clients retry.
  *
- *     node build/examples/lazy-pirate/server.js [ADDRESS]
+ *     node examples/lazy-pirate/server.ts [ADDRESS]
  */
 import { Reply } from 'czmq'
 

@@ -2,14 +2,14 @@
  * A load-balancing broker in the style of CZMQ 2. Its workers are threads, and each request is passed to the worker that
  * has been idle for the longest time.
  *
- *     node build/examples/load-balancer/broker.js [ENDPOINT] [WORKERS] [MILLISECONDS]
+ *     node examples/load-balancer/broker.ts [ENDPOINT] [WORKERS] [MILLISECONDS]
  */
 import { type Zctx, type Zframe, zctx, zframe, zloop, zmq, zmsg, zsocket, zstr, zsys, zthread } from 'czmq'
 
 const [endpoint = 'tcp://127.0.0.1:5559', workersText = '3', delayText = '100'] = process.argv.slice(2)
 const [workerCount, delay] = [Number(workersText), Number(delayText)]
 if (!Number.isInteger(workerCount) || workerCount < 1 || !(delay >= 0)) {
-  console.error('usage: broker.js [ENDPOINT] [WORKERS] [MILLISECONDS]')
+  console.error('usage: broker.ts [ENDPOINT] [WORKERS] [MILLISECONDS]')
   process.exit(2)
 }
 

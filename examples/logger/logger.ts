@@ -2,7 +2,7 @@
  * Writes the lines of any number of sources to one file. Sources number their lines, so the logger can record
  * gaps in the file, even after it was killed and restarted.
  *
- *     node build/examples/logger/logger.js [FILE [ADDRESS]]
+ *     node examples/logger/logger.ts [FILE [ADDRESS]]
  */
 import { type FileHandle, open } from 'node:fs/promises'
 import { Pull } from 'czmq'

@@ -2,7 +2,7 @@
  * Runs many log sources in one process, each with its own socket. A source numbers its lines, and waits while
  * the logger is behind.
  *
- *     node build/examples/logger/source.js [NAME [SOURCES [LINES [ADDRESS [MILLISECONDS-BETWEEN-LINES]]]]]
+ *     node examples/logger/source.ts [NAME [SOURCES [LINES [ADDRESS [MILLISECONDS-BETWEEN-LINES]]]]]
  */
 import { setTimeout } from 'node:timers/promises'
 import { Context, Push } from 'czmq'

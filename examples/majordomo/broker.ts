@@ -1,7 +1,7 @@
 /**
  * A Majordomo broker. Clients request services by name, and workers provide them.
  *
- *     node build/examples/majordomo/broker.js [ADDRESS [MILLISECONDS-BETWEEN-HEARTBEATS]]
+ *     node examples/majordomo/broker.ts [ADDRESS [MILLISECONDS-BETWEEN-HEARTBEATS]]
  */
 import { Broker } from './mdp-broker.ts'
 

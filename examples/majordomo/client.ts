@@ -2,7 +2,7 @@
  * A Majordomo client. Sends each line of stdin as a request to a service. The built-in service `mmi.service`
  * takes the name of a service, and replies 200 if it is available or 404 if not.
  *
- *     echo hello | node build/examples/majordomo/client.js [ADDRESS [SERVICE [MILLISECONDS-TO-WAIT [ATTEMPTS]]]]
+ *     echo hello | node examples/majordomo/client.ts [ADDRESS [SERVICE [MILLISECONDS-TO-WAIT [ATTEMPTS]]]]
  *
  * Exit code: 0 if every request got a reply, otherwise 1.
  */

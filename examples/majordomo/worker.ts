@@ -1,7 +1,7 @@
 /**
  * A Majordomo worker, whose service converts requests to upper case.
  *
- *     node build/examples/majordomo/worker.js [ADDRESS [SERVICE [MILLISECONDS-OF-WORK [MILLISECONDS-BETWEEN-HEARTBEATS]]]]
+ *     node examples/majordomo/worker.ts [ADDRESS [SERVICE [MILLISECONDS-OF-WORK [MILLISECONDS-BETWEEN-HEARTBEATS]]]]
  */
 import { setTimeout } from 'node:timers/promises'
 import { Worker } from './mdp-worker.ts'

@@ -2,7 +2,7 @@
  * A queue that gives each request to the worker that has been idle the longest. It exchanges heartbeats with
  * the workers, and stops using a worker that falls silent.
  *
- *     node build/examples/paranoid-pirate/queue.js [CLIENTS WORKERS [MILLISECONDS-BETWEEN-HEARTBEATS]]
+ *     node examples/paranoid-pirate/queue.ts [CLIENTS WORKERS [MILLISECONDS-BETWEEN-HEARTBEATS]]
  */
 import { EventEmitter, once } from 'node:events'
 import { Router } from 'czmq'

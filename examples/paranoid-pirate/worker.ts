@@ -1,7 +1,7 @@
 /**
  * A worker that reconnects, with exponential backoff, whenever the queue falls silent.
  *
- *     node build/examples/paranoid-pirate/worker.js [NAME [MILLISECONDS-OF-WORK [ADDRESS [MILLISECONDS-BETWEEN-HEARTBEATS]]]]
+ *     node examples/paranoid-pirate/worker.ts [NAME [MILLISECONDS-OF-WORK [ADDRESS [MILLISECONDS-BETWEEN-HEARTBEATS]]]]
  */
 import { setTimeout } from 'node:timers/promises'
 import { CzmqError, Dealer } from 'czmq'

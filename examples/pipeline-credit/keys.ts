@@ -2,7 +2,7 @@
  * Creates certificates for the ventilator, the sink and the workers in a folder. The subfolder `clients`
  * receives the public certificates of the allowed clients.
  *
- *     node build/examples/pipeline-credit/keys.js FOLDER WORKER...
+ *     node examples/pipeline-credit/keys.ts FOLDER WORKER...
  */
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'

@@ -1,7 +1,7 @@
 /**
  * The sink: writes each result to the file `results` once, and then acknowledges its task to the ventilator.
  *
- *     node build/examples/pipeline-credit/sink.js FOLDER [ADDRESS VENTILATOR]
+ *     node examples/pipeline-credit/sink.ts FOLDER [ADDRESS VENTILATOR]
  */
 import { join } from 'node:path'
 import { Dealer, Pull } from 'czmq'

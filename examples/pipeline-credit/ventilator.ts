@@ -2,7 +2,7 @@
  * The ventilator: gives numbered tasks to workers that have credit, and gives a task out again if the sink does not
  * acknowledge it in time. It ends when all tasks are acknowledged. After a restart, it continues from its journal.
  *
- *     node build/examples/pipeline-credit/ventilator.js FOLDER [TASKS [TIMEOUT-IN-MILLISECONDS [ADDRESS]]]
+ *     node examples/pipeline-credit/ventilator.ts FOLDER [TASKS [TIMEOUT-IN-MILLISECONDS [ADDRESS]]]
  */
 import { join } from 'node:path'
 import { Router } from 'czmq'

@@ -2,7 +2,7 @@
  * A worker: squares the numbers that the ventilator sends, and pushes the results to the sink. On SIGINT or SIGTERM, it
  * asks for no more tasks, and finishes those that it has been given.
  *
- *     node build/examples/pipeline-credit/worker.js FOLDER NAME [MILLISECONDS-OF-WORK [VENTILATOR SINK]]
+ *     node examples/pipeline-credit/worker.ts FOLDER NAME [MILLISECONDS-OF-WORK [VENTILATOR SINK]]
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { CzmqError, Dealer, Push } from 'czmq'

@@ -2,7 +2,7 @@
  * The sink collects the results. When all have arrived, or after a timeout, it lists any missing tasks and
  * publishes a kill signal that stops the workers.
  *
- *     node build/examples/pipeline-kill/sink.js [PATIENCE-IN-MILLISECONDS [RESULTS CONTROL]]
+ *     node examples/pipeline-kill/sink.ts [PATIENCE-IN-MILLISECONDS [RESULTS CONTROL]]
  *
  * Exit code: 0 if all results arrived, otherwise 1.
  */

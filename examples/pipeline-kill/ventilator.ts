@@ -2,7 +2,7 @@
  * The ventilator waits for the workers, reports the number of tasks to the sink, and pushes the tasks
  * round-robin. It exits only on the kill signal, because tasks may still be queued for a busy worker.
  *
- *     node build/examples/pipeline-kill/ventilator.js [TASKS [WORKERS [ADDRESS-FOR-WORKERS RESULTS CONTROL]]]
+ *     node examples/pipeline-kill/ventilator.ts [TASKS [WORKERS [ADDRESS-FOR-WORKERS RESULTS CONTROL]]]
  */
 import { Push, Subscriber } from 'czmq'
 

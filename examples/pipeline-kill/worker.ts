@@ -1,7 +1,7 @@
 /**
  * A worker pulls tasks and pushes results to the sink, until the sink publishes the kill signal.
  *
- *     node build/examples/pipeline-kill/worker.js [NAME [MILLISECONDS-OF-WORK [TASKS RESULTS CONTROL]]]
+ *     node examples/pipeline-kill/worker.ts [NAME [MILLISECONDS-OF-WORK [TASKS RESULTS CONTROL]]]
  */
 import { setTimeout } from 'node:timers/promises'
 import { Pull, Push, Subscriber } from 'czmq'

@@ -30,7 +30,7 @@ export class UsageError extends Error {}
 
 /** Each worker costs this process five file descriptors, and many systems allow only a few hundred. */
 const MAX_WORKERS = 64
-const REPOSITORY = resolve(import.meta.dirname, '../../..')
+const REPOSITORY = resolve(import.meta.dirname, '../..')
 /** Installed and built files are skipped, so that the repository's digest is the same on every machine. */
 const GENERATED_FOLDERS = new Set(['.git', 'node_modules', 'dist', 'build', 'coverage'])
 

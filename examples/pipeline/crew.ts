@@ -1,11 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { EventEmitter, once } from 'node:events'
-import { extname, join } from 'node:path'
+import { join } from 'node:path'
 import { Push } from 'czmq'
 import { END, encodePart, type Part } from './messages.ts'
 
-/** The worker's program, as TypeScript or JavaScript to match this file. */
-const WORKER_PROGRAM = join(import.meta.dirname, `worker${extname(import.meta.filename)}`)
+const WORKER_PROGRAM = join(import.meta.dirname, 'worker.ts')
 /** How long a worker may take to exit before it is killed. */
 const EXIT_TIMEOUT_MS = 10_000
 /**

@@ -1,4 +1,4 @@
-// Compiles the library to dist/ and the examples to build/examples, when their sources have changed.
+// Compiles each package to its dist/, when its sources have changed.
 
 import { createHash } from 'node:crypto'
 import {
@@ -17,7 +17,7 @@ import { writeEntries } from './entries.mjs'
 import { WORKSPACE_PACKAGES } from './own-packages.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
-/** @typedef {{ title: string, sources: string, config: string, output: string, inputs: string[], bundlers?: string[][], manifest?: string }} Target */
+/** @typedef {{ title: string, sources: string, config: string, output: string, inputs: string[], bundlers: string[][], manifest: string }} Target */
 
 const COMMON_INPUTS = [
   'package.json',
@@ -48,14 +48,6 @@ const TARGETS = [
     inputs: [...COMMON_INPUTS, BUNDLER_FOLDER, ENTRIES_SCRIPT],
     bundlers: [[`${BUNDLER_FOLDER}/main.mjs`]],
     manifest: 'package.json',
-  },
-  {
-    title: 'the examples',
-    sources: 'examples',
-    config: 'tsconfig.examples.json',
-    output: 'build/examples',
-    // The examples are compiled against dist, so the inputs of dist are their inputs, too.
-    inputs: [...COMMON_INPUTS, 'tsconfig.examples.json', 'examples'],
   },
   ...WORKSPACE_PACKAGES.map(({ name, folder, bundle }, index) => ({
     title: name,
@@ -148,10 +140,10 @@ function buildTarget(machine, target) {
 function compile(machine, target, folder) {
   rmSync(folder, { recursive: true, force: true })
   const compiler = join(machine.project, COMPILER)
-  const types = target.manifest ? ['--declarationDir', join(folder, 'types')] : []
+  const types = ['--declarationDir', join(folder, 'types')]
   // Types are checked by `npm test`; checking them here would double the time of a build
   const steps = [[compiler, '-p', target.config, '--noCheck', '--outDir', folder, ...types]]
-  for (const bundler of target.bundlers ?? []) steps.push([...bundler, folder])
+  for (const bundler of target.bundlers) steps.push([...bundler, folder])
   for (const step of steps) {
     const outcome = run(machine, process.execPath, step)
     if (outcome.ok) continue
@@ -159,7 +151,7 @@ function compile(machine, target, folder) {
     throw new SetupError(`building ${target.title} failed:\n${outcome.problem}`)
   }
   copyPython(join(machine.project, target.sources), folder)
-  if (target.manifest) writeEntries(join(machine.project, target.manifest), folder)
+  writeEntries(join(machine.project, target.manifest), folder)
 }
 
 /**

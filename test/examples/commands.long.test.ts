@@ -28,7 +28,7 @@ const sessions = folders
  * free.
  */
 async function assertPrints(commands: string, typed: string, lines: string[]): Promise<void> {
-  // The tests have built the examples. The shell stays, so that its process group exists when it is killed
+  // The tests have built the package. The shell stays, so that its process group exists when it is killed
   const script = `ip link set lo up\n${commands.replace('npm run build\n', '')}wait\nexec sleep infinity >&-`
   const shell = spawn('unshare', ['--net', 'bash', '-c', script], { cwd: ROOT, detached: true })
   const ended = once(shell, 'close')

@@ -8,7 +8,7 @@ const NAMES = ['Ada', 'Bob', 'Eve']
 const ON_THIS_MACHINE = ['--interface', '127.0.0.1', '--group', '239.255.7.7']
 
 function runNode(name: string, ...args: string[]): Promise<Outcome> {
-  return runExample('discovery/main.js', [name, '--patience', '50', ...args])
+  return runExample('discovery/main.ts', [name, '--patience', '50', ...args])
 }
 
 /** Asserts that each node has found the two others, and was greeted by both. */
@@ -35,7 +35,7 @@ describe('the discovery example', () => {
 
   it('reports a timeout if peers are missing', async () => {
     const args = [...ON_THIS_MACHINE, '--port', String(await freePort('udp')), '--patience', '1']
-    const outcome = await runExample('discovery/main.js', ['Ada', ...args])
+    const outcome = await runExample('discovery/main.ts', ['Ada', ...args])
     assert.deepEqual(outcome, {
       code: 1,
       signal: null,
@@ -45,10 +45,10 @@ describe('the discovery example', () => {
   })
 
   it('reports an invalid command line or interface', async () => {
-    const usage = await runExample('discovery/main.js', ['Ada', '--port', '0'])
+    const usage = await runExample('discovery/main.ts', ['Ada', '--port', '0'])
     assert.deepEqual([usage.code, usage.stdout], [2, ''])
     assert.match(usage.stderr, /^--port must be a whole number/)
-    const missing = await runExample('discovery/main.js', ['Ada', '--interface', 'none such'])
+    const missing = await runExample('discovery/main.ts', ['Ada', '--interface', 'none such'])
     assert.deepEqual([missing.code, missing.stdout], [1, ''])
     assert.match(missing.stderr, /^ENODEV/)
   })

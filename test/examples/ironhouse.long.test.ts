@@ -5,7 +5,7 @@ import { runExample } from './pipeline-process.ts'
 
 describe('the ironhouse example', () => {
   it('accepts a client until its certificate is revoked', async () => {
-    const { code, stdout, stderr } = await runExample('ironhouse/main.js')
+    const { code, stdout, stderr } = await runExample('ironhouse/main.ts')
     assert.deepEqual({ code, stderr }, { code: 0, stderr: '' })
     const lines = stdout.trim().split('\n')
     const said = lines.filter((each) => !each.startsWith('service:'))
@@ -26,7 +26,7 @@ describe('the ironhouse example', () => {
   it('removes its temporary key directory', async () => {
     // Other runs of the example may use the shared temporary directory at the same time
     const folder = temporaryFolder()
-    const { code } = await runExample('ironhouse/main.js', [], { env: { TMPDIR: folder } })
+    const { code } = await runExample('ironhouse/main.ts', [], { env: { TMPDIR: folder } })
     assert.equal(code, 0)
     const left = readdirSync(folder).filter((each) => each.startsWith('ironhouse-'))
     assert.deepEqual(left, [])

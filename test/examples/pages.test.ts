@@ -22,11 +22,11 @@ function commandsOf(page: string): string {
  * Matches a command that starts an example. Captures the program, and its arguments up to the line end, a
  * pipe or an `&`.
  */
-const EXAMPLE_COMMAND = /node build\/examples\/(\S+)\.js([^|&\n]*)/g
+const EXAMPLE_COMMAND = /node examples\/(\S+)\.ts([^|&\n]*)/g
 
 /** Returns the maximum number of arguments of an example, from the usage line in its first comment. */
 function getMaxArgumentCount(source: string): number {
-  const [, usage] = /^ \* +(?:\S.* \| )?node build\/examples\/\S+\.js(.*)$/m.exec(source) ?? []
+  const [, usage] = /^ \* +(?:\S.* \| )?node examples\/\S+\.ts(.*)$/m.exec(source) ?? []
   if (usage === undefined || usage.includes('...')) return Number.POSITIVE_INFINITY
   return usage.split(/\s+/).filter(Boolean).length
 }

@@ -24,21 +24,18 @@ export interface RunOptions {
   onError?: (stderr: string, child: ChildProcess) => void
 }
 
-/** Returns the path of a compiled program under `examples`. */
+/** Returns the path of a program under `examples`. */
 export function exampleFile(name: string): string {
-  return join(ROOT, 'build/examples', name)
+  return join(ROOT, 'examples', name)
 }
 
-/**
- * Runs the compiled pipeline until it and its workers, which share its stderr, have exited. Fails at the
- * deadline.
- */
+/** Runs the pipeline until it and its workers, which share its stderr, have exited. Fails at the deadline. */
 export async function runPipeline(args: string[], options: RunOptions = {}): Promise<Outcome> {
   // A later --patience overrides this one
-  return runExample('pipeline/main.js', ['--patience=600', ...args], options)
+  return runExample('pipeline/main.ts', ['--patience=600', ...args], options)
 }
 
-/** Runs a compiled example to completion. */
+/** Runs an example to completion. */
 export async function runExample(
   name: string,
   args: string[] = [],

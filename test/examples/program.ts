@@ -28,7 +28,7 @@ export class Program {
 
   constructor(name: string, args: string[]) {
     this.name = name
-    this.child = spawn(process.execPath, [exampleFile(`${name}.js`), ...args], { stdio: 'pipe' })
+    this.child = spawn(process.execPath, [exampleFile(`${name}.ts`), ...args], { stdio: 'pipe' })
     this.ended = once(this.child, 'close') as Promise<[number | null, NodeJS.Signals | null]>
     this.child.stdin.on('error', () => undefined)
     this.child.stdout.setEncoding('utf8').on('data', (text: string) => this.#note(text))
@@ -129,7 +129,7 @@ export class Program {
   }
 }
 
-/** Starts a compiled example: `start('broker/worker', …)`. */
+/** Starts an example: `start('broker/worker', …)`. */
 export function start(name: string, ...args: (string | number)[]): Program {
   return new Program(name, args.map(String))
 }

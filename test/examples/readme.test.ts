@@ -50,12 +50,12 @@ describe('the short examples', () => {
     })
 
     it(`${name} prints the expected output`, async () => {
-      assert.deepEqual(await runExample(`${name}.js`), getExpectedOutcome(name))
+      assert.deepEqual(await runExample(`${name}.ts`), getExpectedOutcome(name))
     })
 
     it(`${name} needs no addon`, async () => {
       assert.deepEqual(
-        await runExample(`${name}.js`, [], { env: { CZMQ_EVENT_LOOP: 'poll' } }),
+        await runExample(`${name}.ts`, [], { env: { CZMQ_EVENT_LOOP: 'poll' } }),
         getExpectedOutcome(name),
       )
     })

@@ -22,7 +22,7 @@ const sabotage = JSON.parse(process.env.SABOTAGE ?? '{}')
 const { openSync, readdirSync, readSync } = fs
 const { createHash } = crypto
 const [, program = '', number] = process.argv
-const self = program.endsWith('worker.js') ? Number(number) : 0
+const self = program.endsWith('worker.ts') ? Number(number) : 0
 let startedFileCount = 0
 let spoiled = -1
 let reads = 0

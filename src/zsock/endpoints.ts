@@ -4,7 +4,6 @@ import { CzmqError, invalidType, invalidValue } from '../common/errors.ts'
 import { forgetAddress } from '../endpoints/attached-addresses.ts'
 import { bindFailure, checkBindable, checkedBind, checkedConnect } from '../endpoints/attaching.ts'
 import { checkedUnbind } from '../endpoints/bound-endpoints.ts'
-import { withNumericHost } from '../endpoints/host-names.ts'
 import { failure } from '../guards/failure.ts'
 import { refuseDisconnect } from '../guards/sockets.ts'
 import { socketOf } from '../handles/handle.ts'
@@ -54,8 +53,7 @@ export function bind(self: Zsock, address: string, ...extra: unknown[]): number 
   const checked = checkedEndpoint('address', address)
   const socket = socketOf(self, 'self')
 
-  const numeric = withNumericHost(socket, checked)
-  const range = parsePortRange('address', numeric)
+  const range = parsePortRange('address', checked)
 
   const bindOnce = (tried: string): number => {
     const port = C.zsock_bind(pointer, '%s', tried)
@@ -63,7 +61,7 @@ export function bind(self: Zsock, address: string, ...extra: unknown[]): number 
     return port
   }
   return checkedBind({ handle: self, socket }, checked, () =>
-    range ? bindInRange(range, bindOnce) : bindOnce(numeric) || readBoundPort(pointer, checked),
+    range ? bindInRange(range, bindOnce) : bindOnce(checked) || readBoundPort(pointer, checked),
   ).result
 }
 

@@ -7,13 +7,13 @@ import { copyPackages, runInstalled } from './installed-copy.ts'
 const NATIVE_PACKAGE = `@koromix/koffi-${process.platform}-${process.arch}`
 const IMPORT = "import('czmq').catch((error) => console.log(error.code, error.message))"
 
-/** Gives koffi's native file the exports of 3.3.1 or earlier. With a system's libzmq, czmq resolves the name through koffi. */
+/** Gives koffi's native file the exports of 3.3.1 or earlier. */
 const imitateVersion = (version: string) => `const native = require('${NATIVE_PACKAGE}')
 for (const name of ['sizeof', 'alignof', 'offsetof']) delete native[name]
 native.version = '${version}'
 const { zsock } = require('czmq')
 const socket = zsock.newPull()
-console.log(zsock.bind(socket, 'tcp://localhost:0') >= 0)
+console.log(zsock.bind(socket, 'tcp://127.0.0.1:0') >= 0)
 zsock.destroy(socket)`
 
 describe("koffi's native package", () => {

@@ -7,7 +7,6 @@ import {
   curveServer,
   types,
 } from '../../src/index.ts'
-import { isPatched } from '../helpers/patched.ts'
 import { freePort } from '../helpers/port.ts'
 import { until } from '../helpers/until.ts'
 import { ada, assertGreeted, greet, guest, Scene, service, statusAt } from './scene.ts'
@@ -78,7 +77,7 @@ describe('curveServer()', () => {
       assert.equal(await statusAt(client), 400)
     })
 
-    it("never applies one peer's decision to the next peer of a connecting server, or warns if libzmq might", async () => {
+    it("never applies one peer's decision to the next peer of a connecting server", async () => {
       const address = `tcp://127.0.0.1:${await freePort('tcp')}`
       const listen = async (certificate: Certificate) => {
         const peer = scene.pull()
@@ -94,10 +93,6 @@ describe('curveServer()', () => {
       const first = await listen(ada)
       greet(server, address)
       await until(() => decisions.length === 1)
-      if (!isPatched) {
-        await scene.warning(/applies the decision to the next peer/)
-        return
-      }
       first.close()
       const second = await listen(guest)
       await until(() => decisions.length === 2)

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict'
 import { connect } from 'node:net'
 import { Dealer, Pair, Reply, Request, Router, Stream, zstr } from '../../src/index.ts'
-import { runCode } from '../helpers/child.ts'
-import { describePatched, isPatched } from '../helpers/patched.ts'
+import { describePatched } from '../helpers/patched.ts'
 import { freePort } from '../helpers/port.ts'
 import { itIf } from '../helpers/skip.ts'
 import { until } from '../helpers/until.ts'
@@ -20,7 +19,7 @@ async function fullRouter(): Promise<[Router, Dealer]> {
   return [router, client]
 }
 
-describe('a send to a peer that has left', () => {
+describePatched('a send to a peer that has left', () => {
   afterEach(closeAll)
 
   it('fails with EHOSTUNREACH on a Stream, which still reports the disconnection', async () => {
@@ -71,33 +70,6 @@ describe('a send that waits for a live peer', () => {
     // prefetches
     assert.ok(accepted <= 4 + 2 + 256 + 1, String(accepted))
   })
-
-  for (const use of ['socket.handle', '(await types.Message.recv(socket)).destroy()'])
-    it(`causes one warning if it has stored messages before ${use}`, async () => {
-      const { stdout, stderr } = await runCode(`
-        import { Pair, types } from '$src/index.ts'
-        process.on('warning', ({ code }) => console.log(code))
-        for (const order of ['early', 'emptied', 'late', 'again']) {
-          const options = { sendHighWaterMark: 2, receiveHighWaterMark: 2, linger: 0 }
-          const [socket, peer] = [new Pair(options), new Pair(options)]
-          peer.connect(await socket.bind('inproc://' + order))
-          if (order === 'early') void socket.handle
-          await peer.sendMany(['first', 'stored'])
-          await socket.receive()
-          while (socket.trySend('filler'));
-          // The second send stores messages even if the machine has stalled during the first
-          for (const timeout of [150, 1]) await socket.send('waits', { timeout }).catch(() => {})
-          console.log(order)
-          if (order === 'emptied') await socket.receive()
-          await peer.send('last')
-          void ${use}
-        }`)
-      assert.equal(
-        stdout,
-        `early\nemptied\nlate\n${isPatched ? '' : 'CZMQ_STORED_MESSAGES\n'}again\n`,
-        stderr,
-      )
-    })
 })
 
 describePatched('the successor of a peer', () => {

@@ -19,11 +19,6 @@ const PEER_BOUND_TYPES: readonly number[] = [ROUTER, STREAM, SERVER, PEER, PAIR,
 export interface MessageStore {
   readonly hasMessage: boolean
   readonly readAhead: ReadAhead
-  /**
-   * Stores the messages that have arrived, up to {@link ReadAhead.capacity} and `maxBytes`. Returns
-   * whether it has reached the limit in bytes. It does not throw.
-   */
-  storeBacklog(maxBytes: number): boolean
   /** Reads one whole message from libzmq and stores it. It does not throw. */
   storeNext(): void
 }
@@ -111,17 +106,6 @@ export class EventReader {
   /** Whether a send waits for one particular peer, and so must be retried when that peer disconnects. */
   get sendsToOnePeer(): boolean {
     return PEER_BOUND_TYPES.includes(this.#type)
-  }
-
-  /**
-   * Whether even a short wait of a send stores some messages. An unpatched libzmq refuses a message for a
-   * disconnected peer as if its empty queue were full. Until that peer's messages are read, a server's other
-   * clients wait, and a bound Pair or Channel rejects its next peer permanently.
-   */
-  get storesAtOnce(): boolean {
-    if (this.#type === PAIR || this.#type === CHANNEL)
-      return this.mayListen && !this.store?.readAhead.hasReducedMark
-    return this.#type === STREAM || this.#type === SERVER || this.#type === PEER
   }
 
   /**

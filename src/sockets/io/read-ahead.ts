@@ -7,8 +7,6 @@ export const MAX_PREFETCH = 256
  * request-reply round trips fast, because batching costs a `nextTick` callback.
  */
 const MESSAGES_BEFORE_BATCHING = 2
-/** Caps the high-water mark from which read-ahead limits are computed. Also used for "unlimited". */
-const MAX_HIGH_WATER_MARK = 100_000
 const DEFAULT_HIGH_WATER_MARK = 1000
 
 /** A reason to read one message at a time. */
@@ -66,14 +64,9 @@ export class ReadAhead {
     return this.#restrictions?.has(reason) === true
   }
 
-  /** Records the socket's `receiveHighWaterMark`. */
+  /** Records the socket's `receiveHighWaterMark`, for which 0 means no limit. */
   setHighWaterMark(mark: number): void {
-    this.#highWaterMark = Math.min(mark || MAX_HIGH_WATER_MARK, MAX_HIGH_WATER_MARK)
-  }
-
-  /** Whether the program has set `receiveHighWaterMark` below its default. */
-  get hasReducedMark(): boolean {
-    return this.#highWaterMark < DEFAULT_HIGH_WATER_MARK
+    this.#highWaterMark = mark || MAX_PREFETCH
   }
 
   /** Whether the program may get several messages in one call. */
@@ -84,15 +77,6 @@ export class ReadAhead {
   /** Whether a message may be read from libzmq and stored until the program asks for it. */
   get mayStore(): boolean {
     return !this.has('otherReader')
-  }
-
-  /**
-   * The maximum number of incoming messages that `storeBacklog` may store while a send is waiting. It is 0
-   * until the program has received a message, because the program may intend to receive through
-   * `socket.handle`, which bypasses stored messages.
-   */
-  get capacity(): number {
-    return this.#readsOneAtATime || this.#lastFrameCount === 0 ? 0 : this.#highWaterMark + MAX_PREFETCH
   }
 
   /**

@@ -4,7 +4,7 @@ import { DONTWAIT } from '../../raw/generated/constants.ts'
 import { hasMoreFrames, receiveBytes } from '../../raw/io/messages.ts'
 import { descriptorOf } from '../../raw/io/socket-state.ts'
 import type { Pointer } from '../../raw/types.ts'
-import { interpretEvent } from './decode.ts'
+import { decodeEvent } from './decode.ts'
 import type { Event } from './events.ts'
 
 /** Reads the events of a monitor that has no observer. */
@@ -29,5 +29,5 @@ export function nextEvent(socket: Pointer): Event | null {
     if (!frame) return null
     frames.push(frame)
   } while (hasMoreFrames())
-  return interpretEvent(frames)
+  return decodeEvent(frames)
 }

@@ -13,7 +13,7 @@ import { run, SetupError } from '../setup/machine.mjs'
  * @property {string} text
  */
 
-const PATCH_FOLDER = 'packages/native/patches'
+export const PATCH_FOLDER = 'packages/native/patches'
 
 /**
  * @param {Machine} machine
@@ -39,13 +39,20 @@ export function readPatches({ project }) {
  * @param {string} folder the folder with the unpacked sources
  */
 export function applyPatches(machine, folder) {
-  for (const { source, path } of readPatches(machine)) {
-    const outcome = run(machine, 'patch', [
-      ...['--force', '--fuzz=0', '--strip=1'],
-      ...[`--directory=${join(folder, source)}`, `--input=${join(machine.project, path)}`],
-    ])
-    if (!outcome.ok) throw new SetupError(`${path} does not apply:\n${outcome.problem}`)
-  }
+  for (const patch of readPatches(machine)) applyPatch(machine, patch, join(folder, patch.source))
+}
+
+/**
+ * @param {Machine} machine
+ * @param {Patch} patch
+ * @param {string} folder the folder of the patch's source
+ */
+export function applyPatch(machine, { path }, folder) {
+  const outcome = run(machine, 'patch', [
+    ...['--force', '--fuzz=0', '--strip=1', '--no-backup-if-mismatch'],
+    ...[`--directory=${folder}`, `--input=${join(machine.project, path)}`],
+  ])
+  if (!outcome.ok) throw new SetupError(`${path} does not apply:\n${outcome.problem}`)
 }
 
 /**

@@ -1,18 +1,22 @@
-// `node scripts/prebuild/fork.mjs edit | export | rebase`
+// `node scripts/prebuild/fork.mjs edit | export | rebase | test [PROGRAM...]`
 //
-// Edits the patches of libzmq and libczmq as git commits. packages/native/patches/README.md has the steps.
+// Edits the patches of libzmq and libczmq as git commits, and runs libzmq's own tests.
+// packages/native/patches/README.md has the steps.
 
 import { runScript, SetupError, thisMachine } from '../setup/machine.mjs'
 import { editPatches, exportPatches, rebasePatches } from './fork/series.mjs'
+import { runUpstreamTests } from './fork/upstream-tests.mjs'
 
 const COMMANDS = new Map([
   ['edit', editPatches],
   ['export', exportPatches],
   ['rebase', rebasePatches],
+  ['test', runUpstreamTests],
 ])
 
 runScript('fork', () => {
-  const command = COMMANDS.get(process.argv.slice(2).join(' '))
-  if (!command) throw new SetupError(`usage: fork.mjs ${[...COMMANDS.keys()].join(' | ')}`)
-  command(thisMachine())
+  const [name = '', ...args] = process.argv.slice(2)
+  const command = COMMANDS.get(name)
+  if (!command) throw new SetupError('usage: fork.mjs edit | export | rebase | test [PROGRAM...]')
+  command(thisMachine(), args)
 })

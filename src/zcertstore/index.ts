@@ -37,9 +37,10 @@ export type { Loader } from './source.ts'
  * C: `zcertstore_new`
  * @param location - A directory of certificates, or `null` for an empty store in memory. The directory
  *   and its subdirectories are checked on each access, so they may change and need not exist yet.
- *   Hidden files, backups (`~`, `.bak`, `.old`, `.orig`, `.disabled`) and invalid certificates are
- *   ignored. If two files have the same key, the file whose name sorts first is used. A relative path is
- *   resolved when the store is created.
+ *   Hidden files, backups (`~`, `.bak`, `.old`, `.orig`) and invalid certificates are ignored. So are
+ *   files and subdirectories whose name or extension is `revoked` or `disabled`, in any letter case. If two
+ *   files have the same key, the file whose name sorts first is used. A relative path is resolved when the
+ *   store is created.
  * @throws TypeError `ERR_INVALID_ARG_TYPE` if `location` has the wrong type, or `ERR_INVALID_ARG_VALUE`
  *   if it is empty.
  */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, renameSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { directoryFingerprint, readCertificates } from '../../src/certificates/directory.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { itWithC } from '../helpers/tools.ts'
@@ -53,7 +53,7 @@ describe('a directory of certificates', () => {
   })
 
   it('skips backups, but not names that only resemble them', () => {
-    for (const suffix of ['~', '.bak', '.old', '.orig', '.disabled']) {
+    for (const suffix of ['~', '.bak', '.old', '.orig']) {
       put(`b${suffix}`, formatCertificate(KEY_B))
       mkdirSync(join(folder(), `sub${suffix}`))
       put(`sub${suffix}/b`, formatCertificate(KEY_B))
@@ -64,6 +64,23 @@ describe('a directory of certificates', () => {
     put('harold', formatCertificate(KEY_B))
     assert.deepEqual(read().keys, [KEY_A, KEY_B])
   })
+
+  it('skips files and subdirectories that are named as revoked', () => {
+    mkdirSync(join(folder(), 'files'))
+    for (const name of ['revoked', 'disabled', 'Revoked.REVOKED', '2026.Disabled']) {
+      put(`files/${name}`, formatCertificate(KEY_B))
+      mkdirSync(join(folder(), name))
+      put(`${name}/b`, formatCertificate(KEY_B))
+    }
+    assert.deepEqual(read(), { keys: [], found: new Map(), skipped: [] })
+  })
+
+  for (const path of ['old/a', 'bak/a', 'unrevoked/a', 'disabled-users/a', 'revoked.example.com/a'])
+    it(`reads ${path}`, () => {
+      mkdirSync(join(folder(), dirname(path)))
+      put(path, formatCertificate(KEY_A))
+      assert.deepEqual(read().keys, [KEY_A])
+    })
 
   it('follows links to files, but not to directories, which can form loops', () => {
     const elsewhere = join(folder(), '.data')

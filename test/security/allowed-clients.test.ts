@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
-import { Authenticator, zauth, zmq } from '../../src/index.ts'
+import { mkdirSync, renameSync } from 'node:fs'
+import { Authenticator, CertificateStore, zauth, zmq } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
 import { ada, greet, Scene, service, statusAt } from './scene.ts'
@@ -44,6 +45,18 @@ describe('the allowed clients:', () => {
     const allow = temporaryFolder()
     await ada.toPublic().save(`${allow}/.ada`)
     assert.equal(await statusAt(scene.connect((await scene.serve({ allow })).address, ada)), 400)
+  })
+
+  it('a certificate that is moved to revoked/ allows no client', async () => {
+    const store = new CertificateStore(temporaryFolder())
+    await store.add(ada, { name: 'ada' })
+    const { address } = await scene.serve({ allow: store })
+    assert.equal(await statusAt(scene.connect(address, ada)), 200)
+
+    mkdirSync(`${store.directory}/revoked`)
+    renameSync(`${store.directory}/ada`, `${store.directory}/revoked/ada`)
+    assert.equal(await statusAt(scene.connect(address, ada)), 400)
+    assert.equal(await store.lookup(ada.publicKey), null)
   })
 
   it('a secret key that looks like a public key is not detected', async () => {

@@ -31,6 +31,7 @@ export class PasswordFile implements PasswordChecker {
   #reportedProblem = ''
   /** The time of the file's last change; null while the file cannot be read. */
   #changedAt: number | null = null
+  #lastBatchId = Number.NaN
 
   constructor(source: PasswordFileSource, warn: Warn) {
     this.#source = source
@@ -47,6 +48,12 @@ export class PasswordFile implements PasswordChecker {
   accepts(username: Uint8Array, password: Uint8Array): boolean {
     this.#refresh()
     return passwordMatches(this.#lines.table, username, password)
+  }
+
+  lacks(name: string, batchId: number): boolean {
+    if (batchId !== this.#lastBatchId) this.#refresh()
+    this.#lastBatchId = batchId
+    return this.isComplete && !this.#lines.table.has(name)
   }
 
   /**

@@ -9,6 +9,12 @@ export interface PasswordChecker {
    */
   readonly isComplete: boolean
   accepts(username: Uint8Array, password: Uint8Array): boolean
+  /**
+   * Whether a user is certainly not in the list. A file is checked once for each `batchId`.
+   *
+   * @param name - The result of {@link toTableName}.
+   */
+  lacks(name: string, batchId: number): boolean
 }
 
 /** Passwords in memory. */
@@ -18,12 +24,16 @@ export class PasswordMap implements PasswordChecker {
 
   constructor(passwords: ReadonlyMap<string, string>) {
     this.#table = new Map(
-      [...passwords].map(([name, password]) => [decodeLatin1(Buffer.from(name)), digest(password)]),
+      [...passwords].map(([name, password]) => [toTableName(Buffer.from(name)), digest(password)]),
     )
   }
 
   accepts(username: Uint8Array, password: Uint8Array): boolean {
     return passwordMatches(this.#table, username, password)
+  }
+
+  lacks(name: string): boolean {
+    return !this.#table.has(name)
   }
 }
 
@@ -34,13 +44,14 @@ const DUMMY_DIGEST = digest('')
  * right.
  */
 export function passwordMatches(table: PasswordTable, username: Uint8Array, password: Uint8Array): boolean {
-  const expected = table.get(decodeLatin1(username))
+  const expected = table.get(toTableName(username))
   const equal = timingSafeEqual(encodeLatin1(digest(password)), encodeLatin1(expected ?? DUMMY_DIGEST))
   return equal && expected !== undefined
 }
 
-function decodeLatin1(text: Uint8Array): string {
-  return Buffer.from(text.buffer, text.byteOffset, text.byteLength).toString('latin1')
+/** Returns the string under which a table has a user: one character for each byte. */
+export function toTableName(username: Uint8Array): string {
+  return Buffer.from(username.buffer, username.byteOffset, username.byteLength).toString('latin1')
 }
 
 function encodeLatin1(text: string): Buffer {

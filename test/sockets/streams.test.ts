@@ -12,6 +12,7 @@ import {
   toWritable,
   writableStream,
 } from '../../src/index.ts'
+import { until } from '../helpers/until.ts'
 
 let number = 0
 
@@ -160,6 +161,63 @@ describe('streams of sockets', () => {
       assert.equal(push.closed, true)
       assert.equal(String(await pull.receive({ timeout: 30_000 })), 'last')
     })
+  })
+
+  describe('leave unread messages in the socket', () => {
+    async function readThree(messages: AsyncIterable<unknown>): Promise<unknown[]> {
+      const seen: unknown[] = []
+      for await (const message of messages) {
+        await turn()
+        if (seen.push(message) === 3) break
+      }
+      return seen
+    }
+
+    const readers: Record<string, (socket: Pair) => Promise<unknown[]>> = {
+      'after a loop over toReadable': (socket) => readThree(toReadable(socket)),
+      'after a loop over toDuplex': (socket) => readThree(toDuplex(socket)),
+      'after a loop over readableStream': (socket) => readThree(readableStream(socket)),
+      'after take()': (socket) => toReadable(socket).take(3).toArray(),
+      async 'after pause() and destroy()'(socket) {
+        const seen: unknown[] = []
+        const stream = toReadable(socket).on('data', (message) => seen.push(message) === 3 && stream.pause())
+        await once(stream, 'pause')
+        await turn()
+        stream.destroy()
+        return seen
+      },
+      async 'after destroy() in a listener'(socket) {
+        const seen: unknown[] = []
+        const stream = toReadable(socket).on(
+          'data',
+          (message) => seen.push(message) === 3 && stream.destroy(),
+        )
+        await once(stream, 'close')
+        return seen
+      },
+    }
+
+    for (const [title, read] of Object.entries(readers))
+      it(title, async () => {
+        using sender = new Pair()
+        using receiver = new Pair()
+        sender.connect(await receiver.bind(`inproc://stream-${number++}`))
+        const sent = Array.from({ length: 30 }, (_, index) => String(index))
+        await sender.sendMany(sent)
+
+        const seen = await read(receiver)
+        for (let message = receiver.tryReceive(); message; message = receiver.tryReceive()) seen.push(message)
+        assert.deepEqual(seen.map(String), sent)
+      })
+  })
+
+  it('read ahead only with a highWaterMark', async () => {
+    await push.sendMany(['a', 'b', 'c', 'd'])
+    const stream = toReadable(pull, { highWaterMark: 3 })
+    stream.read(0)
+    await until(() => stream.readableLength === 3)
+    stream.destroy()
+    assert.equal(String(pull.tryReceive()), 'd')
   })
 
   it('work in a pipeline', async () => {

@@ -16,7 +16,7 @@ const DEFAULT_HIGH_WATER_MARK = 16
 /**
  * Returns a Node stream of the messages that a socket receives, each an array of Buffers. The stream receives
  * only as fast as it is read, keeps the process alive while it waits, and ends when the socket is closed. It
- * borrows the socket. Destroying the stream discards the messages that it has buffered.
+ * borrows the socket. Messages that it has not emitted stay in the socket, unless you set `highWaterMark`.
  *
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, RangeError `ERR_OUT_OF_RANGE`.
  * @example
@@ -26,10 +26,10 @@ const DEFAULT_HIGH_WATER_MARK = 16
  */
 export function toReadable(socket: ReadableSocket, options?: StreamOptions): Readable {
   checkReadable('socket', socket)
-  const { signal, common, highWaterMark } = createCommonOptions(socket, options)
+  const { signal, common } = createCommonOptions(socket, options)
   return new Readable({
     ...common,
-    highWaterMark: readBufferSize(socket, options, highWaterMark),
+    highWaterMark: readBufferSize(socket, options),
     ...createReadMethod(socket, signal),
   })
 }
@@ -59,7 +59,7 @@ export function toDuplex(socket: ReadableSocket & WritableSocket, options?: Stre
   const { signal, common, highWaterMark } = createCommonOptions(socket, options)
   return new Duplex({
     ...common,
-    readableHighWaterMark: readBufferSize(socket, options, highWaterMark),
+    readableHighWaterMark: readBufferSize(socket, options),
     writableHighWaterMark: highWaterMark,
     ...createReadMethod(socket, signal),
     ...createWriteMethod(socket, signal),

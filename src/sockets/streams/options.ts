@@ -6,9 +6,9 @@ import type { Socket } from '../base/socket.ts'
 /** The options of the functions that wrap a socket in a stream. */
 export interface StreamOptions {
   /**
-   * The number of messages that the stream buffers in each direction. Default: 16 for a Node stream, 1 for a
-   * web stream. With `conflate`, the default for reading is 0. With `manual`, received messages are never
-   * buffered.
+   * The number of messages that the stream buffers in each direction. By default, it receives only on demand,
+   * and buffers 16 messages to send, or 1 as a web stream. Received messages in the buffer are lost if you stop
+   * reading. With `manual`, they are never buffered.
    */
   highWaterMark?: number | undefined
   /**
@@ -30,16 +30,14 @@ export function checkStreamOptions(
 }
 
 /**
- * Returns the number of received messages that a stream may buffer. With `manual` the result is 0, because
- * the program must handle each message before the next is received. With `conflate` the default is 0, because
- * a buffered message could become outdated.
+ * Returns the number of received messages that a stream may buffer. The default is 0, because the socket has its
+ * own queue, which outlasts the stream. With `manual`, the program must handle each message before the next is
+ * received.
  */
 export function readBufferSize(
-  socket: Socket & { manual?: boolean; manualLastValue?: boolean; conflate?: boolean },
+  socket: Socket & { manual?: boolean; manualLastValue?: boolean },
   options: StreamOptions | undefined,
-  highWaterMark: number,
 ): number {
-  if (socket.closed) return highWaterMark
-  if (socket.manual || socket.manualLastValue) return 0
-  return socket.conflate && options?.highWaterMark === undefined ? 0 : highWaterMark
+  const isManual = !socket.closed && (socket.manual || socket.manualLastValue)
+  return isManual ? 0 : (options?.highWaterMark ?? 0)
 }

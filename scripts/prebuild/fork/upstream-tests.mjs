@@ -17,6 +17,7 @@ import { chooseOwnTarget } from '../local-target.mjs'
 /** The programs that are not built, each with the reason. */
 const OMITTED_PROGRAMS = new Map([
   [/_vmci$|_wss_|_pgm$|_gssapi$/, 'our build lacks its transport or mechanism'],
+  [/_fuzzer$/, 'the release lacks its corpus'],
   [/_ppoll_/, 'our build lacks zmq_ppoll'],
   [/_cap_net_admin$/, 'it needs capsh and sudo'],
 ])

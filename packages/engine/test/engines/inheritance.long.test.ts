@@ -1,5 +1,6 @@
 import { deepEqual, equal } from 'node:assert/strict'
-import { realpathSync, rmdirSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, realpathSync, rmdirSync, writeFileSync } from 'node:fs'
 import { temporaryFolder } from '../../../../test/helpers/folder.ts'
 import { Engines } from '../../src/index.ts'
 
@@ -27,6 +28,20 @@ describe("an engine's folder and environment", () => {
       deepEqual(await engines.run(look), [first, first])
       break
     }
+  })
+
+  it('may differ from those of a program that has a --config-file', () => {
+    enterNewFolder()
+    mkdirSync('data')
+    writeFileSync('own.json', '{ "nodeOptions": { "stack-trace-limit": 20 } }')
+    writeFileSync(
+      'main.mjs',
+      `import { Engines } from '${new URL('../../dist/index.js', import.meta.url)}'
+      await using engines = await Engines.start({ count: 1, cwd: 'data' })
+      console.log(await engines.run(() => 'ready'))`,
+    )
+    const args = ['--config-file=own.json', 'main.mjs']
+    equal(execFileSync(process.execPath, args, { encoding: 'utf8', stdio: 'pipe' }), 'ready\n')
   })
 
   it('are read again by restart(), and the folder also if it was deleted', async () => {

@@ -1,3 +1,5 @@
+import { isRawJson } from '../../../shared/src/raw-json.ts'
+
 /**
  * Converts functions, streams and exposed objects to references and back. Each {@link Link} has its own
  * references.
@@ -90,4 +92,10 @@ export function codecFor(prototype: object): AnyCodec | undefined {
 /** Returns the codec that is registered under a name. */
 export function codecForName(name: string): AnyCodec | undefined {
   return codecsByName.get(name)
+}
+
+/** Throws for a value of `JSON.rawJSON`, because the receiver would parse its text, and so round a long number. */
+export function refuseRawJson(value: object): void {
+  if (isRawJson(value))
+    throw new TypeError('A value of JSON.rawJSON cannot be sent. Send a bigint or a string')
 }

@@ -1,4 +1,5 @@
 import { types } from 'node:util'
+import { isRawJson } from '../../../shared/src/raw-json.ts'
 import { isPlainPrototype } from '../common/realms.ts'
 import { membersOf } from '../interface/expose.ts'
 import { codecFor } from '../protocol/type-codecs.ts'
@@ -25,7 +26,7 @@ function copy(value: unknown, copies: Copies): unknown {
   if (copies.has(value)) return copies.get(value)
   const prototype = Object.getPrototypeOf(value) as object | null
   if (isPlainPrototype(prototype))
-    return membersOf(value) || isStream(value) ? value : copyObject(value, copies)
+    return membersOf(value) || isStream(value) || isRawJson(value) ? value : copyObject(value, copies)
   if (codecFor(prototype as object)) return value
 
   if (Buffer.isBuffer(value)) return Buffer.from(value)

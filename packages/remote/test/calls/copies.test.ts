@@ -18,6 +18,18 @@ describe('values passed by copy', () => {
     assert.deepEqual([error?.constructor, String(error)], [Error, 'TypeError: Failed'])
   })
 
+  it('a value of JSON.rawJSON is refused, as an argument before and after connecting, and as a result', async () => {
+    const daemon = await start()
+    const id = JSON.rawJSON('12345678901234567891')
+    const target = { put: (_: unknown) => {}, get: (): unknown => ({ id }) }
+    daemon.provide('com.foo.it', target, { methods: { put: { oneway: true } } })
+    const proxy = context().connect(daemon.address, 'com.foo.it')
+    const refusal = /JSON.rawJSON cannot be sent. Send a bigint or a string/
+    await assert.rejects(async () => invoke(proxy, 'put', [{ id }]), refusal)
+    await assert.rejects(invoke(proxy, 'get', []), refusal)
+    await assert.rejects(async () => invoke(proxy, 'put', [{ id }]), refusal)
+  })
+
   it('the arguments of a declared one-way method are copied while the connection is made', async () => {
     const [daemon, received, bytes] = [await start(), deferred<Buffer>(), Buffer.from('old')]
     daemon.provide('com.foo.it', { put: received.resolve }, { methods: { put: { oneway: true } } })

@@ -204,6 +204,7 @@ class Odd:
           { __class__: 'Pyro5.client.Proxy' },
           [kwargs({})],
           10n ** 4300n,
+          JSON.rawJSON('1'),
         ]
         for (const each of refused) await assert.rejects(lab.echo(each), TypeError)
       })

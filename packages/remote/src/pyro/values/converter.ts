@@ -1,6 +1,6 @@
 import { types } from 'node:util'
 import { isBytes, isUrl } from '../../common/realms.ts'
-import { codecFor, MAX_VALUE_DEPTH } from '../../protocol/type-codecs.ts'
+import { codecFor, MAX_VALUE_DEPTH, refuseRawJson } from '../../protocol/type-codecs.ts'
 import { isReference } from '../../session/references/by-reference.ts'
 import { isStream } from '../../session/streams/stream-iterators.ts'
 import {
@@ -69,6 +69,7 @@ export class Converter {
     if (Array.isArray(value)) return this.#convertList(value, depth)
     if (value instanceof Tuple) return new Tuple(this.#convertList(value.value, depth))
     if (value instanceof ConvertedValue) return value.value
+    refuseRawJson(value)
     const codec = codecFor(Object.getPrototypeOf(value) as object)
     if (codec) return this.#convertRegistered(codec.name, codec.encode(value), depth)
     if (isRecord(value))

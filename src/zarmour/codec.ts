@@ -37,9 +37,35 @@ export function encode(self: Zarmour, data: Uint8Array | string, ...extra: unkno
   if (length > constants.MAX_STRING_LENGTH)
     throw outOfRange('data', 'small enough for the result to fit into a string', size)
   requireMemory(2 * length)
-  const encoded = C.zarmour_encode(armour, size === 0 ? EMPTY_PLACEHOLDER : bytes, size)
+  const source = size === 0 ? EMPTY_PLACEHOLDER : bytes
+  const encoded = withoutLineBreaks(armour, () => C.zarmour_encode(armour, source, size))
   if (encoded === null) throw failure('zarmour_encode')
-  return encoded
+  return breakLines(encoded, lineLengthOf(armour))
+}
+
+/** Runs a call with CZMQ's own line breaks turned off. Inserting them takes quadratic time. */
+function withoutLineBreaks<Result>(armour: Armour, call: () => Result): Result {
+  if (!C.zarmour_line_breaks(armour)) return call()
+  C.zarmour_set_line_breaks(armour, false)
+  try {
+    return call()
+  } finally {
+    C.zarmour_set_line_breaks(armour, true)
+  }
+}
+
+/** Returns the number of characters in a line; 0 if lines are not broken, as with Z85. */
+function lineLengthOf(armour: Armour): number {
+  return C.zarmour_line_breaks(armour) && C.zarmour_mode(armour) !== MODE_Z85
+    ? C.zarmour_line_length(armour)
+    : 0
+}
+
+function breakLines(text: string, length: number): string {
+  if (length === 0 || text.length <= length) return text
+  const lines: string[] = []
+  for (let start = 0; start < text.length; start += length) lines.push(text.slice(start, start + length))
+  return lines.join('\n')
 }
 
 /** Returns an upper bound on the encoded length of `size` bytes. */
@@ -50,7 +76,7 @@ function maxEncodedLength(armour: Armour, size: number): number {
     return (size / 4) * 5
   }
   const digits = Math.ceil((size * 8) / alphabet.bits) + alphabet.group
-  const line = C.zarmour_line_breaks(armour) ? C.zarmour_line_length(armour) : 0
+  const line = lineLengthOf(armour)
   return digits + (line === 0 ? 0 : Math.ceil(digits / line))
 }
 
@@ -97,10 +123,7 @@ function stripPadding(text: string, pad: string): string {
 
 function decodeDigits(armour: Armour, digits: string): Zchunk {
   requireMemory(2 * digits.length)
-  const lineBreaks = C.zarmour_line_breaks(armour)
-  C.zarmour_set_line_breaks(armour, false)
-  const chunk = C.zarmour_decode(armour, digits)
-  C.zarmour_set_line_breaks(armour, lineBreaks)
+  const chunk = withoutLineBreaks(armour, () => C.zarmour_decode(armour, digits))
   if (chunk === null) throw failure('zarmour_decode')
   const content = readContent(chunk).subarray(0, -1)
   C.zchunk_destroy([chunk])

@@ -1,7 +1,7 @@
 import { bindDeclared, isDeclared, isExported } from './binding/bind.ts'
 import type { Callable } from './binding/declaration.ts'
 import { bindLibc, isLibc, type LibcFunctions } from './binding/libc.ts'
-import { bindComposed, type ComposedFunctions, isComposed } from './compat/index.ts'
+import { type ComposedFunctions, compositionOf, isComposed } from './compat/index.ts'
 import type { NativeFunctions } from './generated/index.ts'
 import { interruptProperty } from './io/interrupts.ts'
 import { type DataSymbols, dataSymbols } from './library/data-symbols.ts'
@@ -48,7 +48,8 @@ function bindOnAccess(_: object, name: string | symbol): Callable | undefined {
 }
 
 function bindByName(name: string): Callable | undefined {
-  if (isComposed(name)) return bindComposed(name)
+  const composition = compositionOf(name)
+  if (composition) return composition.compose
   if (isDeclared(name)) return bindDeclared(name)
   if (isLibc(name)) return bindLibc(name)
   return undefined

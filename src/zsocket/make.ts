@@ -7,7 +7,7 @@ import { refuseScheduling } from '../guards/thread-scheduling.ts'
 import { forgetOptionsOf } from '../guards/unreadable-options.ts'
 import { adopt, pointerOf } from '../handles/handle.ts'
 import { globalContext, isGlobalZctx, type Zsocket, zsocketKind } from '../handles/socket-kinds.ts'
-import { canStart, contextOf } from '../raw/compat/zctx-state.ts'
+import { contextOf, startContext } from '../raw/compat/zctx-state.ts'
 import { C } from '../raw/index.ts'
 import { inheritMessageLimit } from '../raw/io/context-limit.ts'
 import { setSubscriptionDefaults } from '../raw/io/subscriptions.ts'
@@ -37,7 +37,7 @@ export function createSocket(context: Zctx, type: number): Zsocket {
 
 /** Creates a socket in the global context through CZMQ, which must know of it to shut down cleanly. */
 function createGlobal(context: Pointer, type: number): Pointer | null {
-  const socket = canStart(context) ? openCzmqSocket(type) : null
+  const socket = startContext(contextOf(context)) ? openCzmqSocket(type) : null
   if (socket) inheritMessageLimit(globalContext(), socket)
   return socket
 }

@@ -1,5 +1,3 @@
-import { bind, isExported } from '../binding/bind.ts'
-import type { Callable } from '../binding/declaration.ts'
 import { allCompositions } from './all-classes.ts'
 import type { CompatFunction } from './composition.ts'
 import type { LegacyFunctions } from './legacy-functions.ts'
@@ -16,8 +14,7 @@ import type { ZsockoptFunctions } from './zsockopt.ts'
 import type { ZthreadFunctions } from './zthread.ts'
 
 /**
- * Functions of CZMQ 2 and 3 that libczmq 4 does not export, built from the functions that it does export. If
- * the loaded library has such a function, the library's version is used.
+ * Functions of CZMQ 2 and 3 that libczmq 4 does not export, built from the functions that it does export.
  *
  * Each `zctx_t` has its own ZeroMQ context, created with its first socket. When a socket is closed, the
  * context's linger overrides the socket's. Functions with a `va_list`, which only C can create, take an array
@@ -44,7 +41,7 @@ const NATIVE_PREFIXES = ['zmq_', 'zsock_', 'zsys_']
 /** The compatibility functions that asynchronous sockets need. */
 const commonCompositions: Record<string, CompatFunction> = { ...zctx, ...zsocket, ...vaLists }
 
-/** Whether `C` has its own implementation of this function, for a library that does not export it. */
+/** Whether `C` has its own implementation of this function. */
 export function isComposed(name: string): boolean {
   return compositionOf(name) !== null
 }
@@ -60,12 +57,4 @@ export function compositionOf(name: string): CompatFunction | null {
     Object.hasOwn(commonCompositions, name) || NATIVE_PREFIXES.some((prefix) => name.startsWith(prefix))
   const compositions = isCommon ? commonCompositions : allCompositions()
   return Object.hasOwn(compositions, name) ? (compositions[name] ?? null) : null
-}
-
-/**
- * Returns the library's function if the library exports it (CZMQ 2 and 3), otherwise this package's version.
- */
-export function bindComposed(name: string): Callable {
-  const { prototype, variadic, alwaysCompose, compose } = compositionOf(name) as CompatFunction
-  return !alwaysCompose && isExported(name) ? bind(name, prototype, variadic) : compose
 }

@@ -58,7 +58,6 @@ export const legacyFunctions: Record<keyof LegacyFunctions, CompatFunction> = {
   zmsg_dump: { prototype: 'void zmsg_dump(void * null_self)', compose: dumpMessage },
   zhash_foreach: {
     prototype: 'int zhash_foreach(void * self, void * callback, void * null_text_argument)',
-    alwaysCompose: true,
     compose: forEachItem,
   },
 }

@@ -109,21 +109,13 @@ function unregister(self: Pointer): Authentication {
   return found
 }
 
-/**
- * Declares a function that always uses the JavaScript implementation. The library's own version aborts the
- * process if a context gets a second authenticator.
- */
-function declareAlwaysComposed(prototype: string): Pick<CompatFunction, 'prototype' | 'alwaysCompose'> {
-  return { prototype, alwaysCompose: true }
-}
-
 export const zauth: Record<keyof ZauthCompatFunctions, CompatFunction> = {
   zauth_new: {
-    ...declareAlwaysComposed('void * zauth_new(void * ctx)'),
+    prototype: 'void * zauth_new(void * ctx)',
     compose: (ctx: Pointer) => newZauth(ctx),
   },
   zauth_destroy: {
-    ...declareAlwaysComposed('void zauth_destroy(_Inout_ void ** self_p)'),
+    prototype: 'void zauth_destroy(_Inout_ void ** self_p)',
     compose: (ref: Ref<Pointer<'zauth_t'>>) => {
       const self = ref[0]
       ref[0] = null
@@ -131,17 +123,16 @@ export const zauth: Record<keyof ZauthCompatFunctions, CompatFunction> = {
     },
   },
   zauth_allow: {
-    ...declareAlwaysComposed('void zauth_allow(void * self, const char * address)'),
+    prototype: 'void zauth_allow(void * self, const char * address)',
     compose: (self: Pointer, address: string) => agentOf(self).execute({ do: 'allow', address }),
   },
   zauth_deny: {
-    ...declareAlwaysComposed('void zauth_deny(void * self, const char * address)'),
+    prototype: 'void zauth_deny(void * self, const char * address)',
     compose: (self: Pointer, address: string) => agentOf(self).execute({ do: 'deny', address }),
   },
   zauth_configure_plain: {
-    ...declareAlwaysComposed(
+    prototype:
       'void zauth_configure_plain(void * self, const char * null_domain, const char * filename, ...)',
-    ),
     variadic: 'format',
     compose: (self: Pointer, _domain: string, filename: string, ...args: Variadic[]) => {
       const source = { file: formatString(filename, args), refuseExposed: false }
@@ -149,9 +140,8 @@ export const zauth: Record<keyof ZauthCompatFunctions, CompatFunction> = {
     },
   },
   zauth_configure_curve: {
-    ...declareAlwaysComposed(
+    prototype:
       'void zauth_configure_curve(void * self, const char * null_domain, const char * location, ...)',
-    ),
     variadic: 'format',
     compose: (self: Pointer, _domain: string, location: string, ...args: Variadic[]) => {
       const directory = formatString(location, args)
@@ -160,7 +150,7 @@ export const zauth: Record<keyof ZauthCompatFunctions, CompatFunction> = {
     },
   },
   zauth_set_verbose: {
-    ...declareAlwaysComposed('void zauth_set_verbose(void * self, bool verbose)'),
+    prototype: 'void zauth_set_verbose(void * self, bool verbose)',
     compose: (self: Pointer, verbose: boolean) => agentOf(self).execute({ do: 'verbose', verbose }),
   },
 }

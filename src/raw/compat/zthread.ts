@@ -85,7 +85,7 @@ function fork(ctx: unknown, task: unknown, ...rest: unknown[]): Pointer | null {
 }
 
 function defineTaskFunction(prototype: string, compose: Callable): CompatFunction {
-  return { prototype, compose, alwaysCompose: true, checksArguments: true }
+  return { prototype, compose, checksArguments: true }
 }
 
 /** The `zthread` functions, and the `zactor` functions that must handle JavaScript tasks. */
@@ -102,7 +102,6 @@ export const zthread: Record<string, CompatFunction> = {
   ),
   zactor_destroy: {
     prototype: 'void zactor_destroy(_Inout_ void ** self_p)',
-    alwaysCompose: true,
     compose: destroy,
   },
 }

@@ -90,9 +90,12 @@ export function flag(name: string, value: unknown): 0 | 1 {
     : invalidType(name, 'a boolean, 1 or 0', value)
 }
 
-/** Checks for a duration in milliseconds; -1 means no limit. */
-export function milliseconds(name: string, value: unknown): number {
-  return integer(name, value, -1)
+/**
+ * Checks for a duration of at least `min` milliseconds; -1 means no limit. A positive fraction is rounded up,
+ * so that a wait does not end before its deadline.
+ */
+export function milliseconds(name: string, value: unknown, min = -1): number {
+  return integer(name, typeof value === 'number' && value > 0 ? Math.ceil(value) : value, min)
 }
 
 /** Checks for a non-null C pointer, which `C` represents as a bigint. */

@@ -1,4 +1,4 @@
-import { integer } from '../common/arguments.ts'
+import { integer, milliseconds } from '../common/arguments.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
 import { monotonicTime } from '../common/timers.ts'
 import type { Zloop } from './kind.ts'
@@ -31,7 +31,7 @@ export function timer<Arg = void>(
   arg?: Arg,
 ): number {
   const reactor = reactorOf(self)
-  const milliseconds = integer('delay', delay, 0)
+  const period = milliseconds('delay', delay, 0)
   const left = integer('times', times, 0)
   const call = checkHandler(handler)
 
@@ -44,10 +44,10 @@ export function timer<Arg = void>(
       },
     )
 
-  const id = scheduleCall(reactor, { delay: milliseconds, left, isTicket: false }, (id) =>
+  const id = scheduleCall(reactor, { delay: period, left, isTicket: false }, (id) =>
     call(self, id, arg as Arg),
   )
-  reactor.log(`register timer id=${id} delay=${milliseconds} times=${left}`)
+  reactor.log(`register timer id=${id} delay=${period} times=${left}`)
   return id
 }
 
@@ -134,7 +134,7 @@ function findTicket(reactor: Reactor, ticket: number): ReturnType<Reactor['sched
  * @param ticketDelay - Milliseconds, 1 to 2147483647.
  */
 export function setTicketDelay(self: Zloop, ticketDelay: number): void {
-  reactorOf(self).ticketDelay = integer('ticketDelay', ticketDelay, 1)
+  reactorOf(self).ticketDelay = milliseconds('ticketDelay', ticketDelay, 1)
 }
 
 /**

@@ -265,7 +265,7 @@ describe('zloop', () => {
     assert.throws(() => zloop.timerEnd(loop, ticket), { code: 'ERR_INVALID_ARG_VALUE' })
     assert.throws(() => zloop.ticketReset(loop, timer), { code: 'ERR_INVALID_ARG_VALUE' })
     assert.throws(() => zloop.ticketDelete(loop, timer), { code: 'ERR_INVALID_ARG_VALUE' })
-    for (const delay of [0, -1, 2 ** 31, 0.5])
+    for (const delay of [0, -1, 2 ** 31, -0.5])
       assert.throws(() => zloop.setTicketDelay(loop, delay), { code: 'ERR_OUT_OF_RANGE' })
   })
 
@@ -281,7 +281,7 @@ describe('zloop', () => {
   })
 
   it('refuses delays and numbers that C cannot hold', () => {
-    for (const value of [-1, 0.5, 2 ** 31, Number.NaN]) {
+    for (const value of [-1, -0.5, 2 ** 31, Number.NaN]) {
       assert.throws(() => zloop.timer(loop, value, 1, () => 0), { code: 'ERR_OUT_OF_RANGE' })
       assert.throws(() => zloop.timer(loop, 1, value, () => 0), { code: 'ERR_OUT_OF_RANGE' })
       assert.throws(() => zloop.setMaxTimers(loop, value), { code: 'ERR_OUT_OF_RANGE' })

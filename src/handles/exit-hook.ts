@@ -1,8 +1,8 @@
 /**
  * Cleanup at process exit, after the program's own `exit` listeners have run. It destroys the C objects that
  * hold resources other than memory, such as sockets, so that libczmq reports no dangling sockets. Objects
- * that hold only memory are left to the operating system. docs/internals/lifetime.md explains the order of
- * the steps.
+ * that hold only memory are left to the operating system, except in a worker. docs/internals/lifetime.md
+ * explains the order of the steps.
  */
 
 import { waitForCollectedContexts } from '../raw/threads/collected-contexts.ts'

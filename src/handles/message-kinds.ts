@@ -1,5 +1,6 @@
 import { C } from '../raw/index.ts'
 import { cast } from '../raw/types.ts'
+import { inspectFrame, inspectMessage, readContent } from './frame-content.ts'
 import type { Handle, Kind } from './handle.ts'
 
 /**
@@ -18,6 +19,8 @@ export const zframeKind: Kind<'zframe'> = {
   name: 'zframe',
   destroyedOnCollection: false,
   destroyedAtExit: false,
+  describeContent: (pointer) => inspectFrame(cast<'zframe_t'>(pointer)),
+  toText: (pointer) => readContent(cast<'zframe_t'>(pointer)).toString(),
   release: (pointer) => C.zframe_destroy([cast<'zframe_t'>(pointer)]),
 }
 
@@ -25,5 +28,6 @@ export const zmsgKind: Kind<'zmsg'> = {
   name: 'zmsg',
   destroyedOnCollection: false,
   destroyedAtExit: false,
+  describeContent: (pointer) => inspectMessage(cast<'zmsg_t'>(pointer)),
   release: (pointer) => C.zmsg_destroy([cast<'zmsg_t'>(pointer)]),
 }

@@ -1,5 +1,6 @@
 import { refuseMissingSettings } from '../guards/endpoint-security.ts'
 import { failure } from '../guards/failure.ts'
+import { Attachment } from '../handles/attachment.ts'
 import { adopt, isHandle, onDestroy, pointerOf } from '../handles/handle.ts'
 import { newZauth } from '../raw/compat/zauth.ts'
 import { contextOf, findOwningContext } from '../raw/compat/zctx-state.ts'
@@ -12,7 +13,7 @@ import { type Zauth, zauthKind } from './kind.ts'
  * Keeps each authenticator alive as long as the handle that owns its ZeroMQ context. If the
  * authenticator were garbage-collected, the context would accept every client, or none.
  */
-const authenticatorsByContext = new WeakMap<Zctx, Zauth>()
+const authenticatorsByContext = new Attachment<Zauth>()
 /**
  * Keeps the authenticators of borrowed ZeroMQ contexts alive. Such a context, for example CZMQ's global
  * context, outlives its handles.

@@ -1,3 +1,4 @@
+import { Attachment } from '../handles/attachment.ts'
 import {
   adopt,
   borrow,
@@ -36,7 +37,7 @@ interface Tree {
   origin: Origin | null
 }
 
-const trees = new WeakMap<Zconfig, Tree>()
+const trees = new Attachment<Tree>()
 const depths = new WeakMap<Zconfig, number>()
 
 export function pointer(self: Zconfig, name?: string): Item {
@@ -57,11 +58,7 @@ export function rootOf(self: Zconfig): Zconfig {
 
 export function treeOf(self: Zconfig): Tree {
   const root = rootOf(self)
-  const known = trees.get(root)
-  if (known) return known
-  const made = { handles: new Map(), count: 0, origin: null }
-  trees.set(root, made)
-  return made
+  return trees.get(root) ?? trees.set(root, { handles: new Map(), count: 0, origin: null })
 }
 
 /** Returns the depth of an item; the root has depth 0. */

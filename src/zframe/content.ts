@@ -1,19 +1,12 @@
 import { sizeOf } from '../common/arguments.ts'
 import { outOfRange } from '../common/errors.ts'
 import { failure } from '../guards/failure.ts'
-import { copyBytes, copyBytesInto } from '../raw/binding/memory.ts'
+import { copyBytesInto } from '../raw/binding/memory.ts'
 import { C } from '../raw/index.ts'
 import { MSG_T_SIZE, type Pointer } from '../raw/types.ts'
 
 /** The smallest allocation that `requireMemory` checks. */
 const MIN_PROBE_BYTES = 1 << 20
-
-/** Returns a copy of a frame's content. */
-export function readContent(frame: Pointer<'zframe_t'>): Buffer {
-  const size = C.zframe_size(frame)
-  const data = C.zframe_data(frame)
-  return size === 0 || data === null ? Buffer.alloc(0) : copyBytes(data, size)
-}
 
 /** Copies a frame's content to the start of `target`, and returns its size. */
 export function readContentInto(frame: Pointer<'zframe_t'>, target: Uint8Array): number {

@@ -1,20 +1,16 @@
 import { text } from '../common/arguments.ts'
 import { invalidType } from '../common/errors.ts'
+import { describeFrame } from '../handles/frame-content.ts'
 import { pointerOf } from '../handles/handle.ts'
 import { type Zframe, zframeKind } from '../handles/message-kinds.ts'
 import { C } from '../raw/index.ts'
-import { cast, type Pointer } from '../raw/types.ts'
-import { readContent } from './content.ts'
+import { cast } from '../raw/types.ts'
 
 /** A destination for text: a stream such as `process.stderr`, or any object with a `write` method. */
 export interface Output {
   /** Writes text. */
   write(text: string): unknown
 }
-
-/** The maximum number of bytes to show, as text and as hexadecimal. */
-const MAX_TEXT_BYTES = 70
-const MAX_BINARY_BYTES = 35
 
 /**
  * Writes a frame to CZMQ's log: its size in brackets, then at most 70 characters of content. Content that is
@@ -43,20 +39,6 @@ export function fprint(self: Zframe, prefix: string, file: Output): void {
 function formatLine(self: Zframe, prefix: string): string {
   const pointer = cast<'zframe_t'>(pointerOf(zframeKind, self))
   return text('prefix', prefix) + describeFrame(pointer)
-}
-
-/** Formats a frame as CZMQ's print functions do. */
-export function describeFrame(frame: Pointer<'zframe_t'>): string {
-  return describeContent(readContent(frame))
-}
-
-/** Like {@link describeFrame}, but for a Buffer. */
-export function describeContent(content: Buffer): string {
-  const binary = content.some((byte) => byte < 9 || byte > 127)
-  const shown = content.subarray(0, binary ? MAX_BINARY_BYTES : MAX_TEXT_BYTES)
-  const body = binary ? shown.toString('hex').toUpperCase() : shown.toString('latin1')
-  const rest = shown.length < content.length ? '...' : ''
-  return `[${String(content.length).padStart(3, '0')}] ${body}${rest}`
 }
 
 /**

@@ -1,3 +1,4 @@
+import { Attachment } from '../handles/attachment.ts'
 import type { Handle, Kind } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { cast } from '../raw/types.ts'
@@ -9,15 +10,15 @@ export type Zloop = Handle<'zloop'>
 /**
  * The only strong reference to each reactor, so that handlers and sockets live exactly as long as their loop.
  */
-export const reactors: WeakMap<object, Reactor> = new WeakMap()
+export const reactors: Attachment<Reactor> = new Attachment()
 
 export const zloopKind: Kind<'zloop'> = {
   name: 'zloop',
   destroyedOnCollection: true,
   destroyedAtExit: false,
   releaseHandle: (handle) => {
-    reactors.get(handle)?.end()
-    reactors.delete(handle)
+    reactors.get(handle as Zloop)?.end()
+    reactors.delete(handle as Zloop)
   },
   release: (pointer) => C.zloop_destroy([cast<'zloop_t'>(pointer)]),
 }

@@ -1,8 +1,9 @@
 import { bytes, sizeOf, utf8 } from '../common/arguments.ts'
 import { checkFormat, checkSize } from '../common/c-arguments.ts'
+import { readContent } from '../handles/frame-content.ts'
 import type { Zmsg } from '../handles/message-kinds.ts'
 import { C } from '../raw/index.ts'
-import { readContent, requireMemory } from '../zframe/content.ts'
+import { requireMemory } from '../zframe/content.ts'
 import { discardFrame } from './lent.ts'
 import { pointer } from './pointer.ts'
 

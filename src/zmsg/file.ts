@@ -1,10 +1,10 @@
 import { constants, fstatSync, readFileSync, writeFileSync } from 'node:fs'
 import { CzmqError } from '../common/errors.ts'
 import { withFile } from '../common/files.ts'
+import { listFrames, readContent } from '../handles/frame-content.ts'
 import type { Zmsg } from '../handles/message-kinds.ts'
-import { readContent } from '../zframe/content.ts'
 import { assembleMessage, type FrameVisitor } from './assemble.ts'
-import { listFrames, pointer } from './pointer.ts'
+import { pointer } from './pointer.ts'
 
 /** The size of the `size_t`, in native byte order, that precedes each frame. */
 const SIZE_PREFIX_BYTES = 8

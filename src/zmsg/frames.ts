@@ -1,9 +1,10 @@
+import { listFrames } from '../handles/frame-content.ts'
 import { markTaken, ownedPointerOf, pointerOf } from '../handles/handle.ts'
 import { type Zframe, type Zmsg, zframeKind } from '../handles/message-kinds.ts'
 import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import { borrowFrame, discardFrame, isBorrowedFrom, takeOwnership } from './lent.ts'
-import { listFrames, pointer } from './pointer.ts'
+import { pointer } from './pointer.ts'
 
 /** Returns the pointer of a frame, after checking that the caller owns it. */
 function ownedFramePointer(frame: Zframe): Pointer<'zframe_t'> {

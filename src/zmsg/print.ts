@@ -1,6 +1,7 @@
+import { describeFrame, listFrames } from '../handles/frame-content.ts'
 import type { Zmsg } from '../handles/message-kinds.ts'
-import { checkOutput, describeFrame, log, type Output } from '../zframe/print.ts'
-import { listFrames, pointer } from './pointer.ts'
+import { checkOutput, log, type Output } from '../zframe/print.ts'
+import { pointer } from './pointer.ts'
 
 const SEPARATOR_LINE = '-'.repeat(38)
 const MAX_PRINTED_FRAMES = 10

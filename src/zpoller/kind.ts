@@ -1,3 +1,4 @@
+import { Attachment } from '../handles/attachment.ts'
 import type { Handle, Kind } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { cast } from '../raw/types.ts'
@@ -7,12 +8,12 @@ import type { Readers } from './readers.ts'
 export type Zpoller = Handle<'zpoller'>
 
 /** The only strong reference to each poller's readers, so that they are released together with the poller. */
-export const readersByPoller: WeakMap<object, Readers> = new WeakMap()
+export const readersByPoller: Attachment<Readers> = new Attachment()
 
 export const zpollerKind: Kind<'zpoller'> = {
   name: 'zpoller',
   destroyedOnCollection: true,
   destroyedAtExit: false,
-  releaseHandle: (handle) => readersByPoller.delete(handle),
+  releaseHandle: (handle) => readersByPoller.delete(handle as Zpoller),
   release: (pointer) => C.zpoller_destroy([cast<'zpoller_t'>(pointer)]),
 }

@@ -3,15 +3,26 @@ import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { until } from './until.ts'
 
-let gc: (() => void) | undefined = globalThis.gc as (() => void) | undefined
+type Collect = (options?: { type: 'minor' }) => void
+
+let gc: Collect | undefined = globalThis.gc as Collect | undefined
 
 /** Runs the garbage collector once, even if Node was started without `--expose-gc`. */
 export function collectGarbage(): void {
+  getCollector()()
+}
+
+/** Runs only a minor collection, as a program's short-lived garbage does. */
+export function collectYoungGarbage(): void {
+  getCollector()({ type: 'minor' })
+}
+
+function getCollector(): Collect {
   if (gc === undefined) {
     setFlagsFromString('--expose-gc')
-    gc = runInNewContext('gc') as () => void
+    gc = runInNewContext('gc') as Collect
   }
-  gc()
+  return gc
 }
 
 /** Runs the garbage collector and the finalizers until `condition` is true. Rejects at the limit of {@link until}. */

@@ -1,6 +1,6 @@
 import { types } from 'node:util'
 import { sizeOf } from '../../common/arguments.ts'
-import { invalidType, outOfRange } from '../../common/errors.ts'
+import { advisePointer, invalidType, outOfRange } from '../../common/errors.ts'
 import { MSG_T_SIZE, type PollItem } from '../types.ts'
 import type { Declaration } from './declaration.ts'
 
@@ -201,7 +201,8 @@ function throwInvalidArgument({ name, type }: Pick<Parameter, 'name' | 'type'>, 
   if (plain === SIZE && isNumber(value)) throw outOfRange(name, 'a non-negative size', value)
 
   if (plain === REFERENCE && isPlainArray(value)) {
-    const advice = typeof value[0] === 'string' ? '; a JavaScript string need not be freed' : ''
+    const advice =
+      typeof value[0] === 'string' ? '; a JavaScript string need not be freed' : advisePointer(value[0])
     throw invalidType(`${name}[0]`, `a C pointer or null${advice}`, value[0])
   }
 
@@ -214,7 +215,8 @@ function throwInvalidArgument({ name, type }: Pick<Parameter, 'name' | 'type'>, 
     )
   }
 
-  throw invalidType(name, `${TYPE_DESCRIPTIONS[plain]}${type > NULLABLE ? ', or null' : ''}`, value)
+  const expected = `${TYPE_DESCRIPTIONS[plain]}${type > NULLABLE ? ', or null' : ''}`
+  throw invalidType(name, expected + advisePointer(value), value)
 }
 
 /** Throws if C would read or write past the end of a buffer. */

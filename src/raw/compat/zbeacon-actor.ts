@@ -52,8 +52,8 @@ export function hasRoomForActors(): boolean {
 }
 
 /**
- * Returns the errno with which {@link hasRoomForActors} last failed, or 0 if it succeeded. The value is saved
- * because repeating the check could succeed, if resources have been released since.
+ * Returns the errno with which the last actor lacked descriptors, threads or sockets; otherwise 0. The value is
+ * saved because repeating the check could succeed, if resources have been released since.
  */
 export function lastHeadroomErrno(): number {
   return headroomErrno
@@ -104,7 +104,11 @@ type Sockets = Omit<Actor, 'thread'>
 /** Creates and connects the actor's sockets; returns null if too many sockets are open. */
 function openSockets(): Sockets | null {
   const context = newActorContext()
-  const made = [zmq.DEALER, zmq.DEALER, zmq.PULL].map((type) => context.open(type))
+  const made = [zmq.DEALER, zmq.DEALER, zmq.PULL].map((type) => {
+    const socket = context.open(type)
+    if (!socket) headroomErrno = lastErrno()
+    return socket
+  })
   const [pipe, control, output] = made
   if (!pipe || !control || !output) {
     for (const each of made) if (each) context.close(each)

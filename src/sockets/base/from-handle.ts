@@ -1,11 +1,12 @@
 import { CzmqError, invalidValue } from '../../common/errors.ts'
+import { Attachment } from '../../handles/attachment.ts'
 import type { Zsocket } from '../../handles/socket-kinds.ts'
 import { type as typeOf } from '../../zsocket/index.ts'
 import type { Core } from '../io/core.ts'
 import { type ConcreteClass, classOf } from './class-table.ts'
 
 /** Maps each handle that the program can access to the asynchronous socket that wraps it. */
-const wrappersByHandle = new WeakMap<Zsocket, { socket: WeakRef<object>; core: Core }>()
+const wrappersByHandle = new Attachment<{ socket: WeakRef<object>; core: Core }>()
 
 /** Records which asynchronous socket wraps a handle. */
 export function rememberWrapper(handle: Zsocket, socket: object, core: Core): void {
@@ -35,14 +36,14 @@ function isInstanceOf<S extends object>(wanted: { prototype: S }, value: unknown
 
 /**
  * Returns the open socket that wraps a handle, or null. If that socket was garbage-collected but its `Core`
- * is still open, closes the core. A new socket needs to watch the same descriptor, which can have only one
+ * is still open, releases the core. A new socket needs to watch the same descriptor, which can have only one
  * watcher.
  */
 function findOpenWrapper(handle: Zsocket): object | null {
   const found = wrappersByHandle.get(handle)
   if (!found || found.core.closed) return null
   const socket = found.socket.deref()
-  if (!socket) found.core.close()
+  if (!socket) found.core.release()
   return socket ?? null
 }
 

@@ -8,7 +8,7 @@ import * as zframe from '../../zframe/index.ts'
  * garbage-collected: add it to a message, send it, destroy it, or declare it with `using`. A frame in a
  * {@link Message} is destroyed with the message.
  *
- * A deep comparison finds all frames equal, so compare their `data` in tests.
+ * A deep comparison does not look at the content: use {@link equals}, or compare `data`.
  *
  * @example
  * ```ts

@@ -16,7 +16,6 @@ import { findWorkspaceRoot } from './project/workspace.mjs'
  * @typedef {object} Installation
  * @property {PackageManager} manager
  * @property {string[]} args the user's arguments for the package manager
- * @property {string[]} unwanted the names of the dependencies to remove
  * @property {boolean} isDryRun
  * @property {boolean} isSaved false with `--no-save`
  */
@@ -37,11 +36,11 @@ export function listDependencies(folder) {
  *
  * @param {Machine} machine its `project` is the user's project
  * @param {import('./project/copies.mjs').Tarball[]} tarballs
- * @param {{ npmArgs: string[], unwanted: string[], manager?: PackageManager }} options
+ * @param {{ npmArgs: string[], manager?: PackageManager }} options
  * @returns {boolean} false after a dry run
  */
 export function installTarballs(machine, tarballs, options) {
-  const { npmArgs: args, unwanted, manager = detectPackageManager(machine) } = options
+  const { npmArgs: args, manager = detectPackageManager(machine) } = options
   const isDryRun = args.some((arg) => /^--dry-run(=true)?$/.test(arg))
   const isSaved = !args.some((arg) => /^--(no-save|save=false)$/.test(arg))
   const previousSources = Object.values(readDependencies(machine.project))
@@ -50,7 +49,7 @@ export function installTarballs(machine, tarballs, options) {
   const ignore = () => undefined
   for (const signal of STOP_SIGNALS) process.on(signal, ignore)
   try {
-    install(machine, tarballs, { manager, args, unwanted, isDryRun, isSaved })
+    install(machine, tarballs, { manager, args, isDryRun, isSaved })
   } finally {
     for (const signal of STOP_SIGNALS) process.off(signal, ignore)
   }

@@ -108,7 +108,7 @@ describe("installing tarballs in another package manager's project", () => {
     content: Buffer.from(name),
   }))
   const install = (machine: ReturnType<typeof createMachine>, ...npmArgs: string[]) =>
-    installTarballs(machine, tarballs, { npmArgs, unwanted: [] })
+    installTarballs(machine, tarballs, { npmArgs })
 
   const cases: [string, Files, Record<string, number>, RegExp][] = [
     ['is missing', PNPM, {}, /not found in PATH.*\n {2}pnpm install/s],
@@ -163,7 +163,7 @@ describe("installing tarballs in another package manager's project", () => {
     const machine = createMachine(YARN_1, { yarn: 1 })
     writeFileSync(join(machine.env.PATH, 'yarn'), '#!/bin/sh\n[ "$1" = install ] || echo 1.0.0')
     const previous = tarballs.map((each) => ({ ...each, content: Buffer.from('previous') }))
-    installTarballs(machine, previous, { npmArgs: [], unwanted: [] })
+    installTarballs(machine, previous, { npmArgs: [] })
     install(machine)
     const folder = join(machine.project, 'czmq-tarballs')
     const names = readdirSync(folder).filter((name) => name.endsWith('.tgz'))

@@ -21,8 +21,8 @@ function pack(name: string, fields: object = {}) {
 describe('installing tarballs in a project that has a package for another platform', function () {
   this.timeout(120_000)
   let project = ''
-  const install = (tarballs: ReturnType<typeof pack>[], unwanted: string[], ...args: string[]) =>
-    installTarballs({ ...thisMachine(), project }, tarballs, { npmArgs: [...NPM_OPTIONS, ...args], unwanted })
+  const install = (tarballs: ReturnType<typeof pack>[], ...args: string[]) =>
+    installTarballs({ ...thisMachine(), project }, tarballs, { npmArgs: [...NPM_OPTIONS, ...args] })
   const readFiles = () =>
     readdirSync(project, { recursive: true, encoding: 'utf8' })
       .filter((name) => /^package.*json$|\.tgz$/.test(name))
@@ -30,24 +30,24 @@ describe('installing tarballs in a project that has a package for another platfo
 
   before(() => {
     project = temporaryFolder()
-    install([pack('main'), pack('foreign', { os: ['aix'] })], [], '--force')
+    install([pack('main'), pack('foreign', { os: ['aix'] })], '--force')
   })
 
   it('restores the files if npm fails', () => {
     const files = readFiles()
-    assert.throws(() => install([pack('main', { os: ['aix'] }), pack('added')], []), /failed: npm install/)
+    assert.throws(() => install([pack('main', { os: ['aix'] }), pack('added')]), /failed: npm install/)
     assert.deepEqual(readFiles(), files)
   })
 
   it('restores the files after a dry run', () => {
     const files = readFiles()
-    assert.equal(install([pack('main', { description: 'new' })], ['foreign'], '--dry-run'), false)
+    assert.equal(install([pack('main', { description: 'new' })], '--dry-run'), false)
     assert.deepEqual(readFiles(), files)
   })
 
-  it('removes that package, and replaces a tarball of the same version', () => {
-    assert.equal(install([pack('main', { description: 'new' })], ['foreign']), true)
-    assert.deepEqual(listDependencies(project), ['main'])
+  it('replaces a tarball of the same version', () => {
+    assert.equal(install([pack('main', { description: 'new' })], '--force'), true)
+    assert.deepEqual(listDependencies(project), ['foreign', 'main'])
     assert.match(readFileSync(join(project, 'node_modules/main/package.json'), 'utf8'), /"new"/)
   })
 })
@@ -75,7 +75,6 @@ describe('updating a project that requires the native packages of two platforms'
     writeFileSync(join(project, 'yarn.lock'), yarnLock)
     installTarballs({ ...thisMachine(), project }, packRelease('0.3.0'), {
       npmArgs: [...NPM_OPTIONS, '--save-dev'],
-      unwanted: [],
     })
   })
 

@@ -74,16 +74,6 @@ export function setDependency(folder, { name, source, field }) {
 }
 
 /**
- * @param {string} folder
- * @param {string} name
- */
-export function removeDependency(folder, name) {
-  editManifest(folder, (manifest) => {
-    for (const field of DEPENDENCY_FIELDS) delete manifest[field]?.[name]
-  })
-}
-
-/**
  * Makes all native packages optional. Otherwise, the project could not be installed on another platform.
  *
  * @param {string} folder

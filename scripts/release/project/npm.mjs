@@ -6,7 +6,7 @@ import { basename, join } from 'node:path'
 import { SetupError } from '../../setup/machine.mjs'
 import { IGNORE_FILE, NPM_LOCK_FILES, TARBALL_FOLDER, writeCopies } from './copies.mjs'
 import { hasModernYarnLock } from './detection.mjs'
-import { isNativePackage, makeNativePackagesOptional, removeDependency, setDependency } from './manifest.mjs'
+import { isNativePackage, makeNativePackagesOptional, setDependency } from './manifest.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 
@@ -18,7 +18,7 @@ import { isNativePackage, makeNativePackagesOptional, removeDependency, setDepen
  * @param {import('./copies.mjs').Tarball[]} tarballs
  * @param {import('../project.mjs').Installation} installation
  */
-export function installWithNpm(machine, tarballs, { manager: { root }, args, unwanted, isDryRun, isSaved }) {
+export function installWithNpm(machine, tarballs, { manager: { root }, args, isDryRun, isSaved }) {
   const { project } = machine
   const copies = tarballs.map((each) => ({ ...each, path: `${TARBALL_FOLDER}/${basename(each.file)}` }))
   const paths = copies.map(({ path }) => `./${path}`)
@@ -29,7 +29,6 @@ export function installWithNpm(machine, tarballs, { manager: { root }, args, unw
   try {
     writeCopies(project, copies)
     // Edit package.json first, because `npm install` fails if a required package is for another platform
-    for (const name of unwanted) removeDependency(project, name)
     if (isSaved) saveNativePackages(project, copies)
     runNpm(machine, ['install', ...args, ...paths])
     // npm may have moved the native package to another field. Undo that, and update the lock file

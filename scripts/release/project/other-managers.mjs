@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { run, SetupError } from '../../setup/machine.mjs'
 import { TARBALL_FOLDER, writeCopies } from './copies.mjs'
 import { COREPACK_ENV } from './detection.mjs'
-import { makeNativePackagesOptional, readText, removeDependency, setDependency } from './manifest.mjs'
+import { makeNativePackagesOptional, readText, setDependency } from './manifest.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {import('./detection.mjs').PackageManager} PackageManager */
@@ -37,7 +37,7 @@ allowBuilds:
  * @param {import('./copies.mjs').Tarball[]} tarballs
  * @param {import('../project.mjs').Installation} installation
  */
-export function installWithOtherManager(machine, tarballs, { manager, args, unwanted, isDryRun, isSaved }) {
+export function installWithOtherManager(machine, tarballs, { manager, args, isDryRun, isSaved }) {
   const { project } = machine
   machine.say(`The project uses ${manager.name}, according to ${join(manager.root, manager.evidence ?? '')}`)
   if (!isSaved) throw new SetupError('--no-save works only with npm. The project is unchanged.')
@@ -47,7 +47,6 @@ export function installWithOtherManager(machine, tarballs, { manager, args, unwa
   const copies = tarballs.map((each) => ({ ...each, path: pathOfCopy(each) }))
   const field = findSaveOption(args)?.field
   writeCopies(project, copies)
-  for (const name of unwanted) removeDependency(project, name)
   for (const { name, path } of copies) setDependency(project, { name, source: `file:${path}`, field })
   makeNativePackagesOptional(project)
   const problem = manager.problem ?? runManager(machine, manager, words)

@@ -48,10 +48,15 @@ export function applyPatches(machine, folder) {
  * @param {string} folder the folder of the patch's source
  */
 export function applyPatch(machine, { path }, folder) {
-  const outcome = run(machine, 'patch', [
-    ...['--force', '--fuzz=0', '--strip=1', '--no-backup-if-mismatch'],
-    ...[`--directory=${folder}`, `--input=${join(machine.project, path)}`],
-  ])
+  const outcome = run(
+    machine,
+    'patch',
+    [
+      ...['--force', '--fuzz=0', '--strip=1', '--no-backup-if-mismatch'],
+      ...[`--directory=${folder}`, `--input=${join(machine.project, path)}`],
+    ],
+    { LC_ALL: 'C' },
+  )
   if (!outcome.ok) throw new SetupError(`${path} does not apply:\n${outcome.problem}`)
 }
 

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { temporaryFolder } from '../helpers/folder.ts'
-import { describeIf } from '../helpers/skip.ts'
+import { describeWithC } from '../helpers/tools.ts'
 
 const ROOT = realpathSync(join(import.meta.dirname, '../..'))
 const SCRIPT = join(ROOT, 'scripts/install.mjs')
@@ -18,8 +18,8 @@ const run = (program: string, args: string[], cwd = project): string =>
   execFileSync(program, args, { cwd, env, encoding: 'utf8', stdio: 'pipe' }).trim()
 
 /** Runs the script in the project, and returns its stderr. */
-function install(...options: string[]): string {
-  const args = [SCRIPT, ...options, ...NPM_OPTIONS]
+function install(): string {
+  const args = [SCRIPT, ...NPM_OPTIONS]
   const { status, stderr } = spawnSync(process.execPath, args, { cwd: project, env, encoding: 'utf8' })
   assert.equal(status, 0, stderr)
   return stderr
@@ -29,56 +29,37 @@ function install(...options: string[]): string {
  * Creates a project, runs the script in it, and then reinstalls from only the lock file and the tarballs.
  * Returns the script's stderr.
  */
-function createProject(...options: string[]): string {
+function createProject(library: string): string {
+  env.CZMQ_LIBRARY = library
   project = realpathSync(temporaryFolder())
-  const messages = install(...options)
+  const messages = install()
   rmSync(join(project, 'node_modules'), { recursive: true })
   run('npm', ['ci', ...NPM_OPTIONS])
   return messages
 }
 
-const isBuilt = existsSync(join(ROOT, 'packages', NATIVE, 'czmq.node'))
+const readInfo = () => JSON.parse(run('node_modules/.bin/czmq', ['info', '--json']))
 
-describeIf('npm run build:prebuilt', isBuilt)('scripts/install.mjs', function () {
+describe('scripts/install.mjs', function () {
   this.timeout(600_000)
-  const readInfo = () => JSON.parse(run('node_modules/.bin/czmq', ['info', '--json']))
+  let messages = ''
+  before(() => {
+    messages = createProject('')
+  })
 
-  it('gives a new project the native package, and changes the library only on request', () => {
-    assert.match(createProject(), /has czmq's patches/)
+  it('gives a new project the native package', () => {
+    assert.match(messages, /has czmq's patches/)
     const file = { path: join(project, 'node_modules/@czmq', NATIVE, 'czmq.node'), origin: 'package' }
     const { library, addon, patched } = readInfo()
     assert.deepEqual({ library, addon, patched }, { library: file, addon: file, patched: true })
-
-    assert.match(install('--library', 'system'), /lacks czmq's patches/)
-    assert.equal(readInfo().library.origin, 'system')
-    assert.doesNotMatch(readFileSync(join(project, 'package-lock.json'), 'utf8'), /@czmq\/native/)
-
-    assert.match(install('--native-only'), new RegExp(`^Installed @czmq/${NATIVE}$`, 'm'))
-    assert.match(run('node_modules/.bin/czmq', ['info']), /^patched +yes$/m)
-  })
-})
-
-describe('scripts/install.mjs --library=system', function () {
-  this.timeout(600_000)
-  before(() => void createProject('--library=system'))
-
-  it('installs a czmq whose info says how to get the patches', () => {
-    assert.match(
-      run('node_modules/.bin/czmq', ['info']),
-      /^patched +no; .*system-libzmq\.md.*--library=native$/m,
-    )
   })
 
-  it('refuses an unknown library, and --native-only', () => {
-    assert.throws(() => install('--library=sytem'), /--library must be native or system, not "sytem"/)
-    assert.throws(() => install('--library=system', '--native-only'), /contradicts/)
-  })
-
-  it('warns of a mistyped option, and refuses it only if npm would install its value', () => {
-    // The invalid last option ends the command before the slow installation
-    for (const option of ['--libary=system', '--system', '--native'])
-      assert.throws(() => install(option, '--library='), /Warning: unknown option.*--library must be/s)
-    assert.throws(() => install('--libary', 'system', '--library='), /czmq: unknown option.*Usage:/s)
+  it('refuses --library and --native-only, whose values npm would install', () => {
+    for (const args of [['--library', 'system'], ['--library=system'], ['--native-only']])
+      assert.throws(
+        () => run(process.execPath, [SCRIPT, ...args]),
+        /unknown option .* Leave it out\.\n.*CZMQ_LIBRARY=system/,
+      )
   })
 
   it('installs the four packages from tarballs inside the project', () => {
@@ -88,16 +69,8 @@ describe('scripts/install.mjs --library=system', function () {
       assert.match(String(source), /^file:czmq-tarballs\/.+\.tgz$/)
   })
 
-  it('installs a copy of the addon that the clone uses', () => {
-    const expected = run(process.execPath, ['-p', PRINT_ADDON], ROOT).replace(
-      ROOT,
-      `${project}/node_modules/czmq`,
-    )
-    assert.equal(run(process.execPath, ['-p', PRINT_ADDON]), expected)
-  })
-
   it('installs the four commands', () => {
-    assert.match(run('node_modules/.bin/czmq', ['info']), /libczmq/)
+    assert.match(run('node_modules/.bin/czmq', ['info']), /^patched +yes$/m)
     for (const name of ['czmq-remote', 'czmq-engine', 'czmq-device'])
       assert.match(run(`node_modules/.bin/${name}`, ['--help']), new RegExp(`Usage: ${name}`))
   })
@@ -106,5 +79,22 @@ describe('scripts/install.mjs --library=system', function () {
     const { status, stderr } = spawnSync(process.execPath, [SCRIPT], { cwd: ROOT, encoding: 'utf8' })
     assert.equal(status, 1)
     assert.match(stderr, /Run it in your own project/)
+  })
+})
+
+describeWithC('scripts/install.mjs with CZMQ_LIBRARY=system', function () {
+  this.timeout(600_000)
+
+  it('installs the addon that the clone uses, and no native package', () => {
+    assert.match(createProject('system'), /lacks czmq's patches.*Set CZMQ_LIBRARY whenever czmq runs/s)
+    assert.doesNotMatch(readFileSync(join(project, 'package-lock.json'), 'utf8'), /@czmq\/native/)
+    const { library, addon } = readInfo()
+    assert.equal(library.origin, 'system')
+    assert.equal(
+      addon.path,
+      run(process.execPath, ['-p', PRINT_ADDON], ROOT).replace(ROOT, `${project}/node_modules/czmq`),
+    )
+    assert.equal(existsSync(join(addon.path, '../LICENSES')), addon.path.includes('/prebuilds/'))
+    assert.match(run('node_modules/.bin/czmq', ['info']), /^patched +no; .*system-libzmq\.md/m)
   })
 })

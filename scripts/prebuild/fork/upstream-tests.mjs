@@ -7,8 +7,8 @@ import { basename, join } from 'node:path'
 import { SetupError } from '../../setup/machine.mjs'
 import { prepareJob } from '../build.mjs'
 import { listLibraryUnits } from '../compile.mjs'
-import { must, toolOf } from '../job.mjs'
-import { linkBinary, runInParallel } from '../link.mjs'
+import { must, runInParallel, toolOf } from '../job.mjs'
+import { linkBinary } from '../link.mjs'
 import { chooseOwnTarget } from '../local-target.mjs'
 
 /** @typedef {import('../job.mjs').Job} Job */

@@ -50,7 +50,7 @@ export function* testRemoteTools(machine, runNode, packed) {
  */
 export function createSystemLibraryRunner(machine) {
   return (folder, args) => {
-    const outcome = run({ ...machine, project: folder }, process.execPath, args)
+    const outcome = run({ ...machine, project: folder }, process.execPath, args, { CZMQ_LIBRARY: 'system' })
     if (!outcome.ok) throw new SetupError(`node ${args[0]} failed:\n${outcome.problem}`)
     return outcome.output
   }

@@ -20,7 +20,7 @@ import { copySourceFiles } from './source-files.mjs'
 /** @typedef {{ name: string, file: string, bytes: number, entries: string[] }} Tarball */
 /**
  * @typedef {object} LocalOptions
- * @property {string[]} [compiledFiles] files for czmq's tarball, relative to the clone
+ * @property {string[]} [compiledFiles] files and folders for czmq's tarball, relative to the clone
  * @property {boolean} [hasNativePeers] whether czmq declares the native packages as optional peer dependencies
  */
 
@@ -80,7 +80,8 @@ function packAll(machine, folder, natives, { compiledFiles = [], hasNativePeers 
   mkdirSync(join(folder, 'czmq'), { recursive: true })
   stageCzmq(machine, join(folder, 'czmq'), natives)
   if (hasNativePeers) addNativePeers(join(folder, 'czmq/package.json'))
-  for (const file of compiledFiles) cpSync(join(machine.project, file), join(folder, 'czmq', file))
+  for (const file of compiledFiles)
+    cpSync(join(machine.project, file), join(folder, 'czmq', file), { recursive: true })
   const others = WORKSPACE_PACKAGES.map((each) => stageWorkspace(machine, each, folder))
   const staged = [
     join(folder, 'czmq'),

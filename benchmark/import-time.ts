@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { baseEntry } from './contestants.ts'
 import { compareJobs, mapValues, type Sample } from './method/compare.ts'
-import { DEFAULT_LIBRARY_ENV, NATIVE_FOLDER, nativeFile, usesNativePackage } from './method/library.ts'
+import { NATIVE_FOLDER, nativeFile, SYSTEM_LIBRARY_ENV, usesNativePackage } from './method/library.ts'
 import { BUILD_FOLDER } from './method/programs.ts'
 import { listContestants, tabulate } from './method/tables.ts'
 
@@ -21,8 +21,7 @@ interface Placement {
   env?: Record<string, string>
 }
 
-/** Selects the system's library, which czmq's own search finds in a checkout. */
-const SYSTEM: Placement = { env: DEFAULT_LIBRARY_ENV }
+const SYSTEM: Placement = { env: SYSTEM_LIBRARY_ENV }
 
 let programs = 0
 
@@ -63,7 +62,7 @@ function createInstalledProject(): Placement {
   for (const name of ['dist', 'package.json']) copy(name, `czmq/${name}`)
   copy(`packages/${NATIVE_FOLDER}`, `@czmq/${NATIVE_FOLDER}`)
   writeFileSync(join(folder, 'package.json'), '{}')
-  return { folder, env: DEFAULT_LIBRARY_ENV }
+  return { folder, env: { CZMQ_LIBRARY: '' } }
 }
 
 const socket = (from: string) => `import { Push } from '${from}'; new Push()`

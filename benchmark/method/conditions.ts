@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { availableParallelism, cpus } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ROOT } from '../pages/results.ts'
-import { DEFAULT_LIBRARY_ENV, usesNativePackage } from './library.ts'
+import { SYSTEM_LIBRARY_ENV, usesNativePackage } from './library.ts'
 import { settings } from './settings.ts'
 
 const LOAD_SAMPLE_MS = 500
@@ -34,7 +34,7 @@ export async function describeLibrary(): Promise<string> {
   const { major, minor, patch } = (await import('czmq')).zmq.version()
   const source = usesNativePackage()
     ? 'the native package'
-    : process.env.CZMQ_LIBRARY || "the system's library"
+    : process.env.CZMQ_LIBRARY || "the checkout's library"
   return `${source} (libzmq ${major}.${minor}.${patch})`
 }
 
@@ -44,7 +44,7 @@ export function describeSystemLibrary(): string {
     '-p',
     "const { major, minor, patch } = require('czmq').zmq.version(); [major, minor, patch].join('.')",
   ]
-  const env = { ...process.env, ...DEFAULT_LIBRARY_ENV }
+  const env = { ...process.env, ...SYSTEM_LIBRARY_ENV }
   const version = execFileSync(process.execPath, args, { cwd: ROOT, env, encoding: 'utf8' }).trim()
   return `the system's library (libzmq ${version})`
 }

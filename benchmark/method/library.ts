@@ -7,8 +7,7 @@ import { settings } from './settings.ts'
 /** The folder in `packages` with the native package for this machine. */
 export const NATIVE_FOLDER = `native-${process.platform}-${process.arch}`
 
-/** The environment that makes czmq search for a library. In a checkout, it finds the system's. */
-export const DEFAULT_LIBRARY_ENV = { CZMQ_LIBRARY: '' }
+export const SYSTEM_LIBRARY_ENV = { CZMQ_LIBRARY: 'system' }
 
 function findNativeFile(checkout: string): string | null {
   const file = resolve(checkout, 'packages', NATIVE_FOLDER, 'czmq.node')

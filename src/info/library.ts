@@ -20,9 +20,9 @@ export interface LibraryVersions {
 export interface LoadedLibrary {
   /** The path of libczmq. */
   readonly path: string
-  /** Where libczmq was found: through `CZMQ_LIBRARY`, in the platform package, or on the system. */
+  /** Where libczmq was found: at the path in `CZMQ_LIBRARY`, in czmq's packages, or on the system. */
   readonly origin: LibraryOrigin
-  /** Whether the library has czmq's patches against aborts and lost messages, as the native packages do. */
+  /** Whether the library has czmq's patches against aborts and lost messages, as it does unless `CZMQ_LIBRARY` chooses another. */
   readonly patched: boolean
   /** The versions of libczmq and libzmq. */
   readonly versions: LibraryVersions

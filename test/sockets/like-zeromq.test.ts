@@ -202,7 +202,8 @@ describe('compatibility with zeromq.js', () => {
     if (isPatched) {
       connect()
       await typesUntil(socket, 'connect:retry')
-    } else assert.throws(connect, { code: 'ENOTSUP', message: /use the library in the native package/ })
+    } else
+      assert.throws(connect, { code: 'ENOTSUP', message: /unset CZMQ_LIBRARY to use the patched libzmq/ })
     proxy.close()
   })
 })

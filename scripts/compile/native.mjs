@@ -100,8 +100,6 @@ function attemptBuild(machine) {
  */
 function compileAddon(machine) {
   const outcome = run(machine, 'npm', ['run', '--silent', 'build:native'], {
-    // Build even if an earlier build still loads
-    npm_config_build_from_source: 'true',
     // Use the installed headers instead of downloading them
     npm_config_nodedir: dirname(dirname(String(machine.nodeHeaders))),
     JOBS: 'max',

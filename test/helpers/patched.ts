@@ -1,8 +1,8 @@
 import { C } from '../../src/index.ts'
 import { describeIf } from './skip.ts'
 
-/** Whether libzmq is from a native package, and so has packages/native/patches. */
+/** Whether libzmq is czmq's own. `npm run test:workarounds` repeats each test file that uses this name with the system's. */
 export const isPatched: boolean = C.zmq_has('czmq-patches') === 1
 
-/** `describe` for tests that only the library of a native package passes; `npm run test:native` runs them. */
-export const describePatched: Mocha.PendingSuiteFunction = describeIf('the native package', isPatched)
+/** `describe` for tests that only czmq's own library passes. */
+export const describePatched: Mocha.PendingSuiteFunction = describeIf('the patched libzmq', isPatched)

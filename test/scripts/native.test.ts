@@ -4,8 +4,7 @@ import { makeSandbox, type Sandbox } from './sandbox.ts'
 
 describe('setup of the addon', () => {
   let sandbox: Sandbox
-  const build =
-    'mkdir -p native/build/Release; echo "$npm_config_nodedir $npm_config_build_from_source" > native/build/Release/czmq.node'
+  const build = 'mkdir -p native/build/Release; echo "$npm_config_nodedir" > native/build/Release/czmq.node'
 
   beforeEach(() => {
     sandbox = makeSandbox({ nodeHeaders: '/node/include/node' })
@@ -23,7 +22,7 @@ describe('setup of the addon', () => {
     assert.equal(isAddonBuildCurrent(sandbox.machine), false)
     tryBuildAddon(sandbox.machine)
     assert.deepEqual(sandbox.calls(), ['npm run --silent build:native'])
-    assert.equal(sandbox.read('native/build/Release/czmq.node'), '/node true\n')
+    assert.equal(sandbox.read('native/build/Release/czmq.node'), '/node\n')
     assert.equal(isAddonBuildCurrent(sandbox.machine), true)
   })
 

@@ -31,8 +31,7 @@ describe('draft sockets', () => {
     assert.deepEqual(Object.keys(draft).sort(), names)
   })
 
-  if (process.env.DRAFTS === 'required')
-    it('are supported by the library under test', () => assert.ok(capability.draft))
+  if (isPatched) it('are supported by the patched libzmq', () => assert.ok(capability.draft))
 
   if (!capability.draft) {
     for (const [name, Class] of Object.entries(draft)) {

@@ -1,21 +1,8 @@
 // Selects the tests that run with the library of a native package.
 
-import { readFileSync } from 'node:fs'
-
 /** The tests of sockets, namespaces, the addon, and process and thread exit. */
 export const NATIVE_SUITE =
   /^test\/(sockets|v5|security|discovery|info|event-loop|system\/(exit|threads)|native|guards|endpoints|z[\w-]+)\//
-
-/**
- * Returns the part of the suite to which a file belongs. No test of 'namespaces' needs the native package.
- *
- * @param {string} file
- */
-export function findPart(file) {
-  const isIndependent =
-    file.startsWith('test/z') && !/patched|draft|native package/i.test(readFileSync(file, 'utf8'))
-  return isIndependent ? 'namespaces' : 'sockets'
-}
 
 /**
  * Parts of the titles of tests that cannot run with a native package, each with the reason.

@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { copyFileSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { C } from '../../../src/raw/checked.ts'
 import { library } from '../../../src/raw/library/library.ts'
+import { libraryFile } from '../../../src/raw/library/library-file.ts'
 import { type Outcome, type RunOptions, runCode } from '../../helpers/child.ts'
 import { temporaryFolder } from '../../helpers/folder.ts'
 import { describeOnLinux } from '../../helpers/linux.ts'
-import { isPatched } from '../../helpers/patched.ts'
-import { skipWithout } from '../../helpers/skip.ts'
 import { itWithC } from '../../helpers/tools.ts'
 
 const FAILING_PROGRAM = `import { C } from '$src/raw/index.ts'
@@ -25,18 +24,9 @@ const HIDE_LIBRARIES = `import koffi from 'koffi'
 
 let folder = ''
 
-/** Returns the real path of the loaded library. */
-function realPath(): string {
-  library()
-  const line = readFileSync('/proc/self/maps', 'utf8')
-    .split('\n')
-    .find((each) => each.includes('libczmq'))
-  return realpathSync(line?.slice(line.indexOf('/')) ?? '')
-}
-
 async function run(code: string, options: RunOptions = {}): Promise<Outcome> {
-  const { CZMQ_LIBRARY: _, ZSYS_LOGSTREAM: __, ...env } = process.env
-  return runCode(code, { ...options, env: { ...env, CZMQ_LIBRARY: 'system', ...options.env } })
+  const { ZSYS_LOGSTREAM: _, ...env } = process.env
+  return runCode(code, { ...options, env: { ...env, ...options.env } })
 }
 
 async function print(code: string, options: RunOptions = {}): Promise<string> {
@@ -46,14 +36,13 @@ async function print(code: string, options: RunOptions = {}): Promise<string> {
 }
 
 describeOnLinux('libczmq', () => {
-  before(function () {
-    if (isPatched) skipWithout(this, "the system's libczmq")
+  before(() => {
     folder = temporaryFolder()
   })
 
   it('is not loaded by the import alone', async () => {
     const mapped = `import { readFileSync } from 'node:fs'
-      const isMapped = () => readFileSync('/proc/self/maps', 'utf8').includes('libczmq')
+      const isMapped = () => readFileSync('/proc/self/maps', 'utf8').includes(${JSON.stringify(libraryFile())})
       const { C } = await import('$src/raw/index.ts')
       const before = isMapped()
       C.zsys_init()
@@ -63,7 +52,7 @@ describeOnLinux('libczmq', () => {
 
   it('is loaded from the path in CZMQ_LIBRARY', async () => {
     const copy = join(folder, 'some-other-name.so')
-    copyFileSync(realPath(), copy)
+    copyFileSync(libraryFile(), copy)
     const program = `import { readFileSync } from 'node:fs'
       import { C } from '$src/raw/index.ts'
       C.zsys_init()
@@ -102,7 +91,7 @@ describeOnLinux('libczmq', () => {
   })
 
   it('is reported as missing with every path tried and the install command', async () => {
-    const text = await print(HIDE_LIBRARIES)
+    const text = await print(HIDE_LIBRARIES, { env: { CZMQ_LIBRARY: 'system' } })
     assert.match(text, /^ERR_CZMQ_LIBRARY /)
     for (const name of ['libczmq.so.4', 'libczmq.so']) assert.ok(text.includes(`${name}: hidden`), name)
     assert.match(text, /apt-get install libczmq4/)
@@ -113,7 +102,7 @@ describeOnLinux('libczmq', () => {
     const program = `import { C } from '$src/raw/index.ts'
       process.env.CZMQ_LIBRARY = '/absent.so'
       try { C.zsys_init() } catch (error) { console.log(error.code) }
-      delete process.env.CZMQ_LIBRARY
+      process.env.CZMQ_LIBRARY = ${JSON.stringify(libraryFile())}
       console.log(typeof C.zsys_init())`
     assert.equal(await print(program), 'ERR_CZMQ_LIBRARY\nbigint\n')
   })
@@ -121,7 +110,16 @@ describeOnLinux('libczmq', () => {
   itWithC('is refused if it is CZMQ 3', async () => {
     const [source, shim] = [join(folder, 'shim.c'), join(folder, 'shim.so')]
     writeFileSync(source, 'void *zctx_new (void) { return 0; }')
-    execFileSync('cc', ['-shared', '-fPIC', '-Wl,--no-as-needed', '-o', shim, source, realPath()])
+    execFileSync('cc', [
+      '-shared',
+      '-fPIC',
+      '-Wl,--no-as-needed',
+      '-o',
+      shim,
+      source,
+      libraryFile(),
+      `-Wl,-rpath,${dirname(libraryFile())}`,
+    ])
     assert.match(
       await print(FAILING_PROGRAM, { env: { CZMQ_LIBRARY: shim } }),
       /^ERR_CZMQ_LIBRARY .*\n.*shim\.so.*CZMQ 2 or 3, which is too old; CZMQ 4 is needed/,

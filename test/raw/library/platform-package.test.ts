@@ -1,17 +1,16 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { nodeIncludeOptions, thisMachine } from '../../../scripts/setup/machine.mjs'
-import { libraryFile } from '../../../src/raw/library/library-file.ts'
+import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { ownLibraryFile } from '../../../scripts/compile/native.mjs'
+import { thisMachine } from '../../../scripts/setup/machine.mjs'
 import { type RunOptions, runCode } from '../../helpers/child.ts'
+import { describeWith } from '../../helpers/describe-with.ts'
 import { temporaryFolder } from '../../helpers/folder.ts'
 import { skipUnlessLinux } from '../../helpers/linux.ts'
-import { isPatched } from '../../helpers/patched.ts'
-import { skipWithout } from '../../helpers/skip.ts'
-import { describeWithC } from '../../helpers/tools.ts'
+import { hasCompiler } from '../../helpers/tools.ts'
 
-const PROJECT = join(import.meta.dirname, '../../..')
+const OWN_LIBRARY = ownLibraryFile(thisMachine())
 const PACKAGE = `@czmq/native-${process.platform}-${process.arch}`
 const MUSL_ARCHITECTURE = process.arch === 'arm64' ? 'aarch64' : 'x86_64'
 const REPORT_PROGRAM = `import { library, Pair } from '$src/index.ts'
@@ -25,30 +24,20 @@ const FAILING_PROGRAM = `import { C } from '$src/raw/index.ts'
 
 let folder = ''
 
-/**
- * Installs a stand-in package into `modules`. Its binary is built from the addon's sources, and links to the
- * system's libczmq.
- */
-function install(modules: string, change: (source: string) => string = (source) => source): string {
+/** Installs a native package into `modules`, with a copy of `binary`. */
+function install(modules: string, binary: string): string {
   const place = join(folder, modules, PACKAGE)
-  cpSync(join(PROJECT, 'native'), place, { recursive: true })
-  const [main, file] = [join(place, 'module.c'), join(place, 'czmq.node')]
-  writeFileSync(main, change(readFileSync(main, 'utf8')))
-  const sources = readdirSync(place, { recursive: true, encoding: 'utf8' }).filter((name) =>
-    name.endsWith('.c'),
-  )
-  const paths = sources.map((name) => join(place, name))
-  const link = ['-shared', '-fPIC', '-Wl,--no-as-needed', '-o', file, ...paths, libraryFile()]
-  execFileSync('cc', ['-std=gnu11', '-fvisibility=hidden', ...nodeIncludeOptions(thisMachine()), ...link])
+  mkdirSync(place, { recursive: true })
+  copyFileSync(binary, join(place, 'czmq.node'))
   writeFileSync(join(place, 'package.json'), JSON.stringify({ name: PACKAGE, main: './czmq.node' }))
-  return file
+  return join(place, 'czmq.node')
 }
 
 /** Compiles a library with these functions, which all return 0. */
-function libraryWith(name: string, functions: string[]): string {
+function libraryWith(name: string, functions: string[], ...options: string[]): string {
   const [source, file] = [join(folder, `${name}.c`), join(folder, `${name}.so`)]
   writeFileSync(source, functions.map((each) => `int ${each} (void) { return 0; }\n`).join(''))
-  execFileSync('cc', ['-shared', '-fPIC', '-o', file, source])
+  execFileSync('cc', ['-shared', '-fPIC', '-o', file, source, ...options])
   return file
 }
 
@@ -70,59 +59,49 @@ async function failure(path: string): Promise<string> {
   return text
 }
 
-describeWithC('the platform-specific native package', () => {
-  before(function () {
-    skipUnlessLinux(this)
-    if (isPatched) skipWithout(this, "the system's libczmq")
-  })
+describeWith("czmq's own library", existsSync(OWN_LIBRARY), 'the native package', () => {
   let file = ''
 
-  before(() => {
+  before(function () {
+    skipUnlessLinux(this)
     folder = temporaryFolder()
-    file = install('good')
+    file = install('good', OWN_LIBRARY)
   })
 
   it('is searched first for the library and the addon', async () => {
     const text = await print(REPORT_PROGRAM, { NODE_PATH: join(folder, 'good') })
-    // The reported library is the one that contains the functions, which the stand-in links to.
-    assert.equal(text, `arrived package ${libraryFile()} package ${file}\n`)
+    assert.equal(text, `arrived package ${file} package ${file}\n`)
   })
 
   it('provides the addon for the library that CZMQ_LIBRARY names', async () => {
-    const env = { NODE_PATH: join(folder, 'good'), CZMQ_LIBRARY: libraryFile() }
-    assert.equal(await print(REPORT_PROGRAM, env), `arrived CZMQ_LIBRARY ${libraryFile()} package ${file}\n`)
+    const env = { NODE_PATH: join(folder, 'good'), CZMQ_LIBRARY: OWN_LIBRARY }
+    assert.equal(await print(REPORT_PROGRAM, env), `arrived CZMQ_LIBRARY ${OWN_LIBRARY} package ${file}\n`)
   })
 
-  it("is not replaced by the system's library if it is damaged", async () => {
-    writeFileSync(install('damaged'), 'this is no library')
-    const env = { ...process.env, CZMQ_LIBRARY: '', NODE_PATH: join(folder, 'damaged') }
-    const { stdout, stderr } = await runCode(REPORT_PROGRAM, { env })
-    // The clone has its own library, unless setup has built only the addon
-    assert.match(stdout + stderr, /^arrived package \S*.*prebuilds|CZMQ_LIBRARY=system/)
+  it('is replaced by the library that setup has built if it is missing or damaged', async () => {
+    writeFileSync(install('damaged', OWN_LIBRARY), 'this is no library')
+    for (const modules of ['missing', 'damaged']) {
+      const text = await print(REPORT_PROGRAM, { NODE_PATH: join(folder, modules) })
+      assert.ok(text.startsWith(`arrived package ${OWN_LIBRARY} build `), text)
+    }
   })
 
   it('has its addon ignored if the interface version differs', async () => {
-    install('other', (source) => source.replace(/INTERFACE_VERSION = \d+ /, 'INTERFACE_VERSION = 999 '))
-    const text = await print(REPORT_PROGRAM, { NODE_PATH: join(folder, 'other') })
-    assert.ok(text.startsWith(`arrived package ${libraryFile()} `), text)
-    assert.doesNotMatch(text, / package .* package /)
+    const link = ['-Wl,--no-as-needed', OWN_LIBRARY, `-Wl,-rpath,${dirname(OWN_LIBRARY)}`]
+    install('other', libraryWith('other', ['napi_register_module_v1'], ...link))
+    const withBuild = { NODE_PATH: join(folder, 'other') }
+    assert.match(await print(REPORT_PROGRAM, withBuild), /^arrived package .* build /)
 
-    const withoutBuild = {
-      NODE_PATH: join(folder, 'other'),
-      CZMQ_LIBRARY: '',
-      CZMQ_PREBUILD: folder,
-      CZMQ_EVENT_LOOP: undefined,
-    }
+    const withoutBuild = { ...withBuild, CZMQ_LIBRARY: '', CZMQ_PREBUILD: folder, CZMQ_EVENT_LOOP: undefined }
     const { stdout, stderr } = await runCode(REPORT_PROGRAM, { env: { ...process.env, ...withoutBuild } })
     assert.match(stdout, /^arrived .* undefined undefined\n/)
     assert.match(stderr, /\[CZMQ_LIBRARY\].*built for another version of czmq/)
   })
 })
 
-describeWithC('the error for a library that cannot be loaded', () => {
+describeWith('a C compiler', hasCompiler(), 'the error for a library that cannot be loaded', () => {
   before(function () {
     skipUnlessLinux(this)
-    if (isPatched) skipWithout(this, "the system's libczmq")
     folder = temporaryFolder()
   })
 
@@ -168,7 +147,7 @@ describeWithC('the error for a library that cannot be loaded', () => {
     assert.doesNotMatch(text, /apt-get/)
   })
 
-  it('says that the package is not installed', async () => {
+  it("says that the package is not installed, and does not try the system's library", async () => {
     const hidden = `import koffi from 'koffi'
       const { load } = koffi
       koffi.load = (path, ...rest) => {
@@ -180,6 +159,8 @@ describeWithC('the error for a library that cannot be loaded', () => {
       try { C.zsys_init() } catch (error) { console.log(error.message) }`
     const text = await print(hidden, { NODE_PATH: '' })
     assert.ok(text.includes(`\n  ${PACKAGE}: not installed\n`), text)
+    assert.doesNotMatch(text, /libczmq\.so/)
+    assert.match(text, /set CZMQ_LIBRARY=system/)
     assert.match(text, /"Packaging for other platforms" in .*bundling\.md/)
   })
 })

@@ -14,7 +14,8 @@ export const HEADINGS: Record<Measure, string> = {
 
 export const PERIODS: Record<Figures['period'], string> = {
   recent: 'over 10 s',
-  earlier: 'when it was last called',
+  earlier: 'from its last calls',
+  unpolled: 'from a time without polls',
   start: 'since it started',
 }
 
@@ -57,13 +58,10 @@ export function FigureCells({ figures, history, span }: CellsProps): VNode {
       {cell('errors', formatPercent(figures?.errors ?? null), figures?.errors ? 'bad' : '')}
       {cell('p95', formatLatency(figures?.p95 ?? null))}
       <td class="trend">
-        {isOld && !history.some(([, calls]) => calls) ? (
-          <span class="muted">
-            No recent calls; figures {figures.period === 'start' ? 'since start' : 'from the last calls'}
-          </span>
-        ) : (
-          history.length > 0 && <Sparkline history={history} span={span} />
+        {history.length > 0 && (!isOld || history.some(([, calls]) => calls)) && (
+          <Sparkline history={history} span={span} />
         )}
+        {isOld && <div class="muted">No recent calls; figures {PERIODS[figures.period]}</div>}
       </td>
     </>
   )

@@ -157,7 +157,7 @@ function Totals({ instance: { figures } }: { instance: InstanceView }): VNode | 
         begun, but not finished
       </Tile>
       <Tile label="Errors" value={formatPercent(figures.errors)} isBad={figures.failed > 0}>
-        {formatCount(figures.failed)} of {formatCount(figures.calls)} {period}
+        {formatCount(figures.failed)} of {formatCount(figures.calls)}, {period}
       </Tile>
       <Tile label="95th percentile" value={formatLatency(figures.p95)}>
         {period}

@@ -1,10 +1,16 @@
 import assert from 'node:assert/strict'
+import { fc } from '../../../../test/helpers/fast-check.ts'
 import { type Counts, estimateP95 } from '../../src/http/dashboard/counts.ts'
 import { Series } from '../../src/http/dashboard/series.ts'
-import { TopErrorTracker } from '../../src/http/dashboard/top-error.ts'
 
 /** Creates counts in which all calls take 0.5 to 1 ms. */
-const counts = (calls: number, failed = 0): Counts => ({ calls, failed, inFlight: 0, buckets: [0, calls] })
+const counts = (calls: number, failed = 0): Counts => ({
+  calls,
+  failed,
+  inFlight: 0,
+  buckets: [0, calls],
+  errors: new Map(),
+})
 
 describe("the dashboard's statistics", () => {
   it('cover the last ten seconds; for an idle instance, the error rate comes from earlier calls or the totals', () => {
@@ -16,10 +22,42 @@ describe("the dashboard's statistics", () => {
     assert.deepEqual(at(0, 1000, 10), [null, 0.01, 'start'])
     assert.deepEqual(at(5, 1050, 35), [10, 0.5, 'recent'])
     assert.deepEqual(at(10, 1100, 35), [10, 0.25, 'recent'])
-    assert.deepEqual(at(15, 1100, 35), [5, 0, 'recent'])
-    assert.deepEqual(at(20, 1100, 35), [0, 0, 'earlier'])
-    assert.deepEqual(at(400, 1100, 35), [0, 35 / 1100, 'start'])
+    assert.deepEqual(at(15, 1100, 35), [5, 0.25, 'recent'])
+    assert.deepEqual(at(20, 1100, 35), [0, 0.25, 'earlier'])
+    assert.deepEqual(at(400, 1100, 35), [0, 0.25, 'earlier'])
     assert.deepEqual(at(401, 2, 2), [null, 1, 'start'], 'the counters have restarted')
+  })
+
+  it('keep the error share of the last calls through any pause, however the calls were spread', async () => {
+    const burst = fc.array(fc.tuple(fc.nat(50), fc.nat(50)), { minLength: 1, maxLength: 30 })
+    await fc.assert(
+      fc.property(burst, fc.boolean(), (seconds, hasLastFailed) => {
+        const series = new Series()
+        let total = counts(0)
+        series.add(0, total)
+        const steps = [...seconds, hasLastFailed ? [0, 1] : [1, 0]]
+        for (const [index, [good = 0, failed = 0]] of steps.entries()) {
+          total = counts(total.calls + good + failed, total.failed + failed)
+          series.add(1000 * (index + 1), total)
+        }
+
+        const lastTen = steps.slice(-10)
+        const failed = lastTen.reduce((sum, [, each = 0]) => sum + each, 0)
+        const calls = lastTen.reduce((sum, [each = 0]) => sum + each, failed)
+        for (let idle = 1; idle < 400; idle++) {
+          const { errors, period } = series.add(1000 * (steps.length + idle), total)
+          assert.deepEqual([errors, period], [failed / calls, idle < 10 ? 'recent' : 'earlier'])
+        }
+      }),
+    )
+  })
+
+  it('do not take the calls of a time without polls for the last ten seconds', () => {
+    const series = new Series()
+    series.add(0, counts(10))
+    series.interrupt(1000)
+    const { errors, period } = series.add(3_600_000, counts(1010, 10))
+    assert.deepEqual([errors, period], [0.01, 'unpolled'])
   })
 
   it('keep five minutes of history, including gaps', () => {
@@ -45,15 +83,15 @@ describe("the dashboard's statistics", () => {
 
 describe('the most frequent error of an instance', () => {
   it('is computed over the last ten seconds, not from the latest sample or the totals', () => {
-    const main = new TopErrorTracker()
-    const read = (seconds: number, ...counts: number[]): string => {
-      const errorClasses = counts.map((count, index) => ({ name: 'Error', code: `E${index}`, count }))
-      main.add(1000 * seconds, [{ errorClasses } as never])
-      return main.label
+    const series = new Series()
+    const read = (seconds: number, first: number, second: number): string => {
+      const errors = new Map(Object.entries({ 'Error E0': first, 'Error E1': second }))
+      series.add(1000 * seconds, { ...counts(first + second, first + second), errors })
+      return series.topError
     }
     assert.deepEqual(
-      [read(0, 900, 0), read(1, 900, 9), read(2, 901, 9), read(30, 901, 9)],
-      ['Error E0', 'Error E1', 'Error E1', 'Error E1'],
+      [read(0, 900, 0), read(1, 900, 9), read(2, 901, 9), read(11, 901, 9), read(30, 901, 9)],
+      ['Error E0', 'Error E1', 'Error E1', 'Error E1', 'Error E1'],
     )
   })
 })

@@ -1,6 +1,7 @@
 // Arithmetic on the counters of metrics.
 
 import { LATENCY_BUCKETS, type MethodMetrics } from '../../services/metrics.ts'
+import { truncate } from './offered-tables.ts'
 
 /** The summed counters of several methods. */
 export interface Counts {
@@ -8,6 +9,8 @@ export interface Counts {
   readonly failed: number
   readonly inFlight: number
   readonly buckets: readonly number[]
+  /** The failed calls, by the class and code of their error. */
+  readonly errors: ReadonlyMap<string, number>
 }
 
 export function sumCounts(methods: readonly MethodMetrics[]): Counts {
@@ -16,6 +19,7 @@ export function sumCounts(methods: readonly MethodMetrics[]): Counts {
     failed: 0,
     inFlight: 0,
     buckets: new Array<number>(LATENCY_BUCKETS.length + 1).fill(0),
+    errors: sumErrors(methods),
   }
   for (const { calls, errors, inFlight, buckets } of methods) {
     sum.calls += calls
@@ -26,6 +30,21 @@ export function sumCounts(methods: readonly MethodMetrics[]): Counts {
   return sum
 }
 
+function sumErrors(methods: readonly MethodMetrics[]): Counts['errors'] {
+  const totals = new Map<string, number>()
+  for (const { name, code, count } of methods.flatMap(({ errorClasses = [] }) => errorClasses)) {
+    const label = truncate(`${name} ${code}`.trim())
+    totals.set(label, (totals.get(label) ?? 0) + count)
+  }
+  return totals
+}
+
+/** Returns the class and code of the most frequent error, or an empty string if there was no error. */
+export function findTopError({ errors }: Counts): string {
+  const [label = '', count = 0] = [...errors].sort(([, one], [, other]) => other - one)[0] ?? []
+  return count > 0 ? label : ''
+}
+
 /** Returns the increase of the counters between two readings. */
 export function subtractCounts(laterCounts: Counts, earlierCounts: Counts): Counts {
   return {
@@ -33,6 +52,12 @@ export function subtractCounts(laterCounts: Counts, earlierCounts: Counts): Coun
     failed: laterCounts.failed - earlierCounts.failed,
     inFlight: laterCounts.inFlight,
     buckets: laterCounts.buckets.map((count, index) => count - (earlierCounts.buckets[index] ?? 0)),
+    errors: new Map(
+      [...laterCounts.errors].map(([label, count]) => [
+        label,
+        count - (earlierCounts.errors.get(label) ?? 0),
+      ]),
+    ),
   }
 }
 

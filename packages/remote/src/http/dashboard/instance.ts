@@ -10,7 +10,6 @@ import { sumCounts } from './counts.ts'
 import { type OfferedTable, parseTables, truncate } from './offered-tables.ts'
 import { Outage } from './outage.ts'
 import { Series, type SeriesStatus } from './series.ts'
-import { TopErrorTracker } from './top-error.ts'
 import type { DownSince, State } from './views.ts'
 
 /** The minimum interval at which an instance's tables are polled. */
@@ -53,7 +52,6 @@ export class Instance {
   readonly #exposure: Exposure
   readonly #methodSeries = new Map<string, Series>()
   readonly #outage = new Outage()
-  readonly #topError = new TopErrorTracker()
   #record: NameRecord
   #prober: Prober | null = null
   #lastProbe: ProbeResult | null = null
@@ -81,7 +79,6 @@ export class Instance {
     }
     if (record.boot !== this.#record.boot) {
       for (const each of this.#allSeries()) each.restart(performance.now())
-      this.#topError.restart()
       this.methods = []
       this.tables = []
     }
@@ -161,7 +158,6 @@ export class Instance {
     this.methods = this.#exposure
       .filterMetrics(this.#record, metrics)
       .filter((each) => !this.#isOwnCall(each))
-    this.#topError.add(now, this.methods)
     this.series.add(now, sumCounts(this.methods))
 
     const series = new Map(
@@ -238,7 +234,7 @@ export class Instance {
 
   /** The class and code of the most frequent error while the instance is failing; otherwise empty. */
   get cause(): string {
-    return this.state === 'failing' ? truncate(this.#topError.label) : ''
+    return this.state === 'failing' ? this.series.topError : ''
   }
 
   /** A sentence that explains the state, or why there are no metrics. */

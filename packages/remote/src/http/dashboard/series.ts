@@ -1,14 +1,21 @@
-import { type Counts, estimateP95, subtractCounts } from './counts.ts'
+import { type Counts, estimateP95, findTopError, subtractCounts } from './counts.ts'
 import type { Figures, Point } from './views.ts'
 
 /** The length of the sliding window over which rates, error shares and percentiles are computed. */
-export const WINDOW_MS = 10_000
+const WINDOW_MS = 10_000
 /** The period that charts show. */
 export const HISTORY_MS = 300_000
 
 interface Reading {
   readonly time: number
   readonly counts: Counts
+}
+
+/** The calls from which the error share and the percentile are computed. */
+interface Period {
+  readonly counts: Counts
+  /** What the figures call this period once no call is recent. */
+  readonly name: Figures['period']
 }
 
 /** Like a {@link Point}, but the first element is a timestamp instead of an age. */
@@ -25,8 +32,11 @@ export class Series {
   /** The readings of the last `WINDOW_MS`, oldest first. The first one is the baseline, and may be older. */
   #window: Reading[] = []
   #lastCounts: Counts | undefined
-  /** The end time and counts of the most recent window in which there were calls. */
-  #lastActiveWindow: Reading | undefined
+  /**
+   * The window that ended with the last call. Only a further call replaces it: a window that drains would hold
+   * the last few calls alone, so a pause would change the instance's state.
+   */
+  #period: Period | undefined
   #samples: Sample[] = []
   #figures: Figures | null = null
 
@@ -35,47 +45,50 @@ export class Series {
     return this.#figures
   }
 
+  /** The class and code of the most frequent error among the calls that the figures cover. */
+  get topError(): string {
+    return this.#period ? findTopError(this.#period.counts) : ''
+  }
+
   /** Adds a reading, and returns the new figures. */
   add(time: number, counts: Counts): Figures {
     if (this.#lastCounts && counts.calls < this.#lastCounts.calls) this.restart(time)
     while ((this.#window[1]?.time ?? time) <= time - WINDOW_MS) this.#window.shift()
-    const oldestSample = this.#window[0]
-    const start = oldestSample?.counts ?? this.#lastCounts
-    this.#lastCounts = counts
+    const period = this.#choosePeriod(counts)
+    const [baseline] = this.#window
     this.#window.push({ time, counts })
+    this.#lastCounts = counts
+    this.#period = period
 
-    const recentCounts = start && subtractCounts(counts, start)
-    if (recentCounts && recentCounts.calls > 0) this.#lastActiveWindow = { time, counts: recentCounts }
-    else if (this.#lastActiveWindow && this.#lastActiveWindow.time < time - HISTORY_MS)
-      this.#lastActiveWindow = undefined
-
-    const seconds = oldestSample ? (time - oldestSample.time) / 1000 : 0
-    const period = this.#lastActiveWindow?.counts ?? counts
-    const figures: Figures = {
-      rate: recentCounts && seconds > 0 ? recentCounts.calls / seconds : null,
+    const { calls, failed } = period.counts
+    const recent = baseline && subtractCounts(counts, baseline.counts)
+    const seconds = baseline ? (time - baseline.time) / 1000 : 0
+    const rates =
+      recent && seconds > 0 ? { calls: recent.calls / seconds, failed: recent.failed / seconds } : null
+    this.#figures = {
+      rate: rates?.calls ?? null,
+      failureRate: rates?.failed ?? null,
       inFlight: counts.inFlight,
-      errors: period.calls > 0 ? period.failed / period.calls : null,
-      p95: estimateP95(period),
-      calls: period.calls,
-      failed: period.failed,
-      period: this.#lastActiveWindow
-        ? oldestSample && period === recentCounts
-          ? 'recent'
-          : 'earlier'
-        : 'start',
+      errors: calls > 0 ? failed / calls : null,
+      p95: estimateP95(period.counts),
+      calls,
+      failed,
+      period: recent?.calls ? 'recent' : period.name,
     }
-    this.#figures = figures
 
-    if (!recentCounts || figures.rate === null) return figures
-    const p95 = figures.period === 'recent' ? figures.p95 : null
-    this.#record([
-      time,
-      round(figures.rate),
-      round(recentCounts.failed / seconds),
-      counts.inFlight,
-      p95 && round(p95),
-    ])
-    return figures
+    if (recent && rates) {
+      const p95 = estimateP95(recent)
+      this.#record([time, round(rates.calls), round(rates.failed), counts.inFlight, p95 && round(p95)])
+    }
+    return this.#figures
+  }
+
+  #choosePeriod(counts: Counts): Period {
+    if (!this.#lastCounts || !this.#period) return { counts, name: 'start' }
+    if (counts.calls === this.#lastCounts.calls) return this.#period
+    const [baseline] = this.#window
+    if (!baseline) return { counts: subtractCounts(counts, this.#lastCounts), name: 'unpolled' }
+    return { counts: subtractCounts(counts, baseline.counts), name: 'earlier' }
   }
 
   /** Records a gap in the charts, for a period without readings. */
@@ -89,7 +102,7 @@ export class Series {
   restart(time: number): void {
     this.interrupt(time)
     this.#lastCounts = undefined
-    this.#lastActiveWindow = undefined
+    this.#period = undefined
   }
 
   #record(sample: Sample): void {

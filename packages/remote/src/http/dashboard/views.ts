@@ -15,6 +15,8 @@ export type Measure = (typeof MEASURES)[number]
 export interface Figures {
   /** Calls per second. */
   rate: number | null
+  /** Failed calls per second. */
+  failureRate: number | null
   inFlight: number
   /** The share of failed calls in the period, from 0 to 1. */
   errors: number | null
@@ -24,11 +26,11 @@ export interface Figures {
   calls: number
   failed: number
   /**
-   * The period that the figures cover. Normally it is `recent`: the last ten seconds. If those had no calls,
-   * it is `earlier`: the most recent ten seconds that did. If no ten seconds with calls are known, it is
-   * `start`: the whole time since the instance started.
+   * The period that the figures cover. Normally it is the ten seconds up to the last call, which are `recent` if that
+   * call was in the last ten seconds, and otherwise `earlier`. If the gateway has not seen that call happen, the
+   * period is the whole time for which it was `unpolled`, or since the instance's `start`.
    */
-  period: 'recent' | 'earlier' | 'start'
+  period: 'recent' | 'earlier' | 'unpolled' | 'start'
 }
 
 /**

@@ -2,7 +2,7 @@ import type { ComponentChildren, VNode } from 'preact'
 import type { Cell, Column, TableView } from '../../src/http/dashboard/views.ts'
 import { escapeControls, formatBytes, formatDuration, NONE } from '../format.ts'
 import { Scrollable } from './lists.tsx'
-import { InstanceLink, Notice, Text } from './text.tsx'
+import { InstanceLink, Text } from './text.tsx'
 
 interface OfferedTableProps {
   table: TableView
@@ -19,13 +19,19 @@ export function OfferedTable({ table, showsInstance, filter }: OfferedTableProps
   )
   return (
     <>
-      {missing.map(({ instance, reason }) => (
-        <Notice key={instance}>
+      {missing.map(({ instance, reason, isProblem }) => (
+        <p
+          key={instance}
+          class={isProblem ? 'notice' : 'notice checking'}
+          role={isProblem ? 'alert' : 'status'}
+        >
           The rows of <InstanceLink name={instance} /> are missing. <Text>{reason}</Text>
-        </Notice>
+        </p>
       ))}
       {rows.length === 0 ? (
-        <p class="empty">{filter ? 'No row matches the filter.' : 'No rows.'}</p>
+        <p class="empty">
+          {filter ? 'No row matches the filter.' : missing.length > 0 ? 'No other rows.' : 'No rows.'}
+        </p>
       ) : (
         <Scrollable label={`Table ${escapeControls(title)}`}>
           <table class="offered stacked">

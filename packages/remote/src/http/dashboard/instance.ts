@@ -5,24 +5,18 @@ import { METRICS, type MethodMetrics } from '../../services/metrics.ts'
 import type { NameRecord } from '../../services/nameserver-api.ts'
 import { TABLES, type TablesApi } from '../../services/tables.ts'
 import type { HandshakeQueue } from '../handshake-queue.ts'
-import { connectToInstance, messageOf, type ProbeResult, Prober } from '../probe.ts'
+import { connectToInstance, type ProbeResult, Prober } from '../probe.ts'
 import { sumCounts } from './counts.ts'
-import { type OfferedTable, parseTables, truncate } from './offered-tables.ts'
+import { type OfferedTable, truncate } from './offered-tables.ts'
 import { Outage } from './outage.ts'
 import { Series, type SeriesStatus } from './series.ts'
-import type { DownSince, State } from './views.ts'
-
-/** The minimum interval at which an instance's tables are polled. */
-const MIN_TABLES_INTERVAL_MS = 2000
-/**
- * The polling interval for tables is this times their number of rows, so large ones are polled less often.
- */
-const INTERVAL_PER_ROW_MS = 1
+import { TablePoller } from './table-poller.ts'
+import type { DownSince, Gap, State } from './views.ts'
 
 /** What the views read of an instance. */
 export interface InstanceStatus
   extends Readonly<
-    Pick<Instance, 'record' | 'state' | 'note' | 'down' | 'cause' | 'methods' | 'tables' | 'tablesProblem'>
+    Pick<Instance, 'record' | 'state' | 'note' | 'down' | 'cause' | 'methods' | 'tables' | 'tablesGap'>
   > {
   readonly series: SeriesStatus
   seriesOf(method: MethodMetrics): SeriesStatus
@@ -35,9 +29,6 @@ export class Instance {
   readonly series: Series = new Series()
   /** The latest counters of the exposed methods. */
   methods: readonly MethodMetrics[] = []
-  /** The latest tables. They are stale while {@link tablesProblem} is set. */
-  tables: readonly OfferedTable[] = []
-  tablesProblem: string | null = null
   /** The time at which the instance was removed from the nameserver; null while it is registered. */
   unregisteredAt: number | null = null
   /** The time of the last poll; Infinity while a poll is in progress, and -Infinity before the first one. */
@@ -52,10 +43,10 @@ export class Instance {
   readonly #exposure: Exposure
   readonly #methodSeries = new Map<string, Series>()
   readonly #outage = new Outage()
+  readonly #tablePoller = new TablePoller()
   #record: NameRecord
   #prober: Prober | null = null
   #lastProbe: ProbeResult | null = null
-  #tablesDueAt = 0
   /**
    * Incremented whenever the instance is paused, restarts or is unregistered. A reply is ignored if this
    * number has changed since its request was sent.
@@ -80,7 +71,7 @@ export class Instance {
     if (record.boot !== this.#record.boot) {
       for (const each of this.#allSeries()) each.restart(performance.now())
       this.methods = []
-      this.tables = []
+      this.#tablePoller.clear()
     }
     if (serialiseProberInputs(record) !== serialiseProberInputs(this.#record)) this.#prober = null
     this.#record = record
@@ -101,15 +92,14 @@ export class Instance {
   markUnregistered(): void {
     this.#interrupt()
     this.unregisteredAt = performance.now()
-    this.tables = []
+    this.#tablePoller.clear()
   }
 
   #interrupt(): void {
     this.#epoch++
     this.#prober = null
     this.polledAt = Number.NEGATIVE_INFINITY
-    this.#tablesDueAt = 0
-    this.tablesProblem = null
+    this.#tablePoller.interrupt()
     for (const each of this.#allSeries()) each.interrupt(performance.now())
   }
 
@@ -138,7 +128,7 @@ export class Instance {
 
     const begin = performance.now()
     const date = Date.now()
-    if (begin >= this.#tablesDueAt) void this.#pollTables(context)
+    this.#pollTables(context)
     this.pollDueAt = Number.POSITIVE_INFINITY
     this.#prober ??= new Prober(context, this.#record, () => {
       if (this.state !== 'failing') this.pollDueAt = 0
@@ -149,6 +139,7 @@ export class Instance {
     this.polledAt = begin
     this.#lastProbe = result
     this.#outage.record(result.up, date)
+    if (!result.up) this.#tablePoller.interrupt()
     if (result.methods) this.#recordMetrics(result.methods)
     else for (const each of this.#allSeries()) each.interrupt(performance.now())
   }
@@ -186,10 +177,10 @@ export class Instance {
 
   /** Returns a copy that later polls do not change. */
   freeze(): InstanceStatus {
-    const { record, state, note, down, cause, methods, tables, tablesProblem } = this
+    const { record, state, note, down, cause, methods, tables, tablesGap } = this
     const methodSeries = new Map([...this.#methodSeries].map(([key, series]) => [key, series.freeze()]))
     return {
-      ...{ record, state, note, down, cause, methods, tables, tablesProblem },
+      ...{ record, state, note, down, cause, methods, tables, tablesGap },
       series: this.series.freeze(),
       seriesOf: (method) => methodSeries.get(methodKeyOf(method)) ?? new Series(),
       requestPollWithin: () => undefined,
@@ -197,26 +188,28 @@ export class Instance {
     }
   }
 
-  async #pollTables(context: Context): Promise<void> {
-    const name = this.#record.data?.[TABLES]
-    if (typeof name !== 'string' || !this.#record.interfaces.includes(name) || !this.#exposure.has(name)) {
-      this.tables = []
-      this.tablesProblem = null
-      return
-    }
+  #pollTables(context: Context): void {
+    const record = this.#record
+    const name = record.data?.[TABLES]
+    if (typeof name === 'string' && record.interfaces.includes(name) && this.#exposure.has(name))
+      void this.#tablePoller.poll(async () =>
+        (await connectToInstance<TablesApi>(context, record, name)).tables(),
+      )
+    else this.#tablePoller.clear()
+  }
 
-    const epoch = this.#epoch
-    const begin = performance.now()
-    this.#tablesDueAt = Number.POSITIVE_INFINITY
-    const reply = await connectToInstance<TablesApi>(context, this.#record, name)
-      .then(async (proxy) => parseTables(await proxy.tables()))
-      .catch((error: unknown) => truncate(messageOf(error)))
-    if (epoch !== this.#epoch) return
+  /** The latest tables. Their rows must not be shown while there is a {@link tablesGap}. */
+  get tables(): readonly OfferedTable[] {
+    return this.#tablePoller.tables
+  }
 
-    this.tablesProblem = typeof reply === 'string' ? reply : null
-    if (typeof reply !== 'string') this.tables = reply
-    const rows = this.tables.reduce((sum, each) => sum + each.rows.length, 0)
-    this.#tablesDueAt = begin + Math.max(MIN_TABLES_INTERVAL_MS, rows * INTERVAL_PER_ROW_MS)
+  /** Why the rows of the tables are not current; null if they are. */
+  get tablesGap(): Gap | null {
+    const { isCurrent, problem } = this.#tablePoller
+    if (this.state === 'down') return { reason: 'It is down.', isProblem: true }
+    if (this.state === 'unknown') return { reason: this.note, isProblem: true }
+    if (problem !== null) return { reason: problem, isProblem: true }
+    return isCurrent ? null : { reason: 'The gateway is waiting for them.', isProblem: false }
   }
 
   get state(): State {
@@ -225,7 +218,7 @@ export class Instance {
     if (this.unregisteredAt !== null) return this.#outage.since ? 'down' : 'gone'
     if (up !== true) return up === null ? 'unknown' : 'checking'
     if ((this.series.figures?.errors ?? 0) >= FAILING_RATIO) return 'failing'
-    return this.tablesProblem !== null || this.tables.some(({ problems }) => problems > 0) ? 'warning' : 'up'
+    return this.#describeTableProblems().length > 0 ? 'warning' : 'up'
   }
 
   get down(): DownSince | null {
@@ -252,8 +245,9 @@ export class Instance {
   }
 
   #describeTableProblems(): string[] {
-    if (this.tablesProblem !== null) return [`Its tables cannot be read: ${this.tablesProblem}`]
-    return this.tables
+    const { tables, isCurrent, problem } = this.#tablePoller
+    if (!isCurrent) return problem === null ? [] : [`Its tables cannot be read: ${problem}`]
+    return tables
       .filter(({ problems }) => problems > 0)
       .map(({ title, problems }) => `${problems} ${problems === 1 ? 'problem' : 'problems'} in ${title}`)
   }

@@ -6,9 +6,11 @@ import type { Column, Summary, TableView } from './views.ts'
 
 export function listTableTitles(instances: readonly InstanceStatus[]): Summary['tables'] {
   const problems = new Map<string, number>()
-  for (const { tables, tablesProblem } of instances)
-    for (const each of tables)
-      problems.set(each.title, (problems.get(each.title) ?? 0) + (tablesProblem === null ? each.problems : 1))
+  for (const { tables, tablesGap } of instances)
+    for (const each of tables) {
+      const count = tablesGap ? Number(tablesGap.isProblem) : each.problems
+      problems.set(each.title, (problems.get(each.title) ?? 0) + count)
+    }
   return [...problems]
     .map(([title, count]) => ({ title, problems: count }))
     .sort((one, other) => compareNames(one.title, other.title))
@@ -24,10 +26,10 @@ export function buildTableView(
   query: URLSearchParams,
 ): TableView | null {
   const parts = instances
-    .flatMap(({ record, tables, tablesProblem: reason }) =>
+    .flatMap(({ record, tables, tablesGap: gap }) =>
       tables
         .filter((each) => each.title === title)
-        .map((table) => ({ instance: record.service, table, reason })),
+        .map((table) => ({ instance: record.service, table, gap })),
     )
     .sort((one, other) => compareNames(one.instance, other.instance))
   if (parts.length === 0) return null
@@ -39,9 +41,7 @@ export function buildTableView(
 
   const matches = createFilter(query)
   const rows = parts
-    .flatMap(({ instance, table, reason }) =>
-      reason === null ? table.rows.map((row) => ({ instance, row })) : [],
-    )
+    .flatMap(({ instance, table, gap }) => (gap ? [] : table.rows.map((row) => ({ instance, row }))))
     .filter(({ instance, row }) => !query.get('filter') || matches(`${instance.toLowerCase()} ${row.text}`))
     .sort((one, other) => Number(one.row.problem === null) - Number(other.row.problem === null))
   const slice = paginate(rows, query, ({ instance, row: { cells, problem } }) => ({
@@ -50,8 +50,6 @@ export function buildTableView(
     problem,
   }))
 
-  const missingParts = parts.flatMap(({ instance, reason }) =>
-    reason === null ? [] : [{ instance, reason }],
-  )
-  return { title, columns, missing: missingParts, ...slice }
+  const missing = parts.flatMap(({ instance, gap }) => (gap ? [{ instance, ...gap }] : []))
+  return { title, columns, missing, ...slice }
 }

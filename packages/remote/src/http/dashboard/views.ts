@@ -151,11 +151,18 @@ export interface TableRow {
   problem: string | null
 }
 
+/** Why the rows of an instance are not shown. */
+export interface Gap {
+  reason: string
+  /** False if the gateway has only asked for the rows, and has no reply yet. */
+  isProblem: boolean
+}
+
 export interface TableView extends Slice<TableRow> {
   title: string
   columns: Column[]
-  /** Instances that offer this table, but whose rows could not be read. */
-  missing: { instance: string; reason: string }[]
+  /** Instances that offer this table, but whose rows are not current. */
+  missing: (Gap & { instance: string })[]
 }
 
 /**

@@ -13,6 +13,12 @@ import { Series, type SeriesStatus } from './series.ts'
 import { TablePoller } from './table-poller.ts'
 import type { DownSince, Gap, State } from './views.ts'
 
+const NOTES_AFTER_LEAVING = {
+  down: 'It stopped responding, and is no longer registered',
+  gone: 'It is no longer registered',
+  unknown: 'It is no longer registered. The gateway did not see it leave, so it may have stopped or crashed',
+} as const
+
 /** What the views read of an instance. */
 export interface InstanceStatus
   extends Readonly<
@@ -31,6 +37,8 @@ export class Instance {
   methods: readonly MethodMetrics[] = []
   /** The time at which the instance was removed from the nameserver; null while it is registered. */
   unregisteredAt: number | null = null
+  /** The last time at which the instance was known to be running. */
+  aliveAt: number = Number.NEGATIVE_INFINITY
   /** The time of the last poll; Infinity while a poll is in progress, and -Infinity before the first one. */
   polledAt: number = Number.NEGATIVE_INFINITY
   /** The time at which the instance gets priority for polling over instances that have waited longer. */
@@ -139,7 +147,8 @@ export class Instance {
     this.polledAt = begin
     this.#lastProbe = result
     this.#outage.record(result.up, date)
-    if (!result.up) this.#tablePoller.interrupt()
+    if (result.up) this.aliveAt = begin
+    else this.#tablePoller.interrupt()
     if (result.methods) this.#recordMetrics(result.methods)
     else for (const each of this.#allSeries()) each.interrupt(performance.now())
   }
@@ -215,10 +224,16 @@ export class Instance {
   get state(): State {
     const up = this.#lastProbe?.up
     if (up === false) return 'down'
-    if (this.unregisteredAt !== null) return this.#outage.since ? 'down' : 'gone'
+    if (this.unregisteredAt !== null) return this.#stateAfterLeaving(this.unregisteredAt)
     if (up !== true) return up === null ? 'unknown' : 'checking'
     if ((this.series.figures?.errors ?? 0) >= FAILING_RATIO) return 'failing'
     return this.#describeTableProblems().length > 0 ? 'warning' : 'up'
+  }
+
+  #stateAfterLeaving(leftAt: number): keyof typeof NOTES_AFTER_LEAVING {
+    if (this.#outage.since) return 'down'
+    // A daemon renews its lease long before half of it has passed, so the record cannot have expired by then
+    return leftAt - this.aliveAt < this.#record.lease / 2 ? 'gone' : 'unknown'
   }
 
   get down(): DownSince | null {
@@ -232,11 +247,8 @@ export class Instance {
 
   /** A sentence that explains the state, or why there are no metrics. */
   get note(): string {
+    if (this.unregisteredAt !== null) return NOTES_AFTER_LEAVING[this.#stateAfterLeaving(this.unregisteredAt)]
     const { state } = this
-    if (this.unregisteredAt !== null)
-      return state === 'down'
-        ? 'It stopped responding, and is no longer registered'
-        : 'It is no longer registered'
     const reason = truncate(this.#lastProbe?.reason ?? '')
     if (state !== 'warning' && state !== 'failing') return reason
     const { failed = 0, calls = 0 } = this.series.figures ?? {}

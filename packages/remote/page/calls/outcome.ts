@@ -1,7 +1,7 @@
 // Performs a call, and reports its progress.
 
 import { ApiError } from '../api.ts'
-import { createFailure, type Failure, parseFailure } from './failure.ts'
+import { createFailure, describeResponse, type Failure, markAsUncertain, parseFailure } from './failure.ts'
 import { type Call, send } from './request.ts'
 import { StreamTail } from './stream-tail.ts'
 
@@ -47,9 +47,9 @@ export async function performCall(
   try {
     await readResponse(await send(call, signal), report)
   } catch (error) {
-    report(
-      signal.aborted ? { phase: 'stopped' } : { phase: 'failed', failure: describeError(error, outcome) },
-    )
+    if (!signal.aborted) report({ phase: 'failed', failure: describeError(error, outcome) })
+    else if (outcome.status !== undefined) report({ phase: 'stopped' })
+    else report({ phase: 'stopped', failure: markAsUncertain(createFailure('The page has stopped waiting')) })
   } finally {
     clearInterval(clock)
   }
@@ -58,11 +58,8 @@ export async function performCall(
 /** Replaces the browser's own message, such as "Failed to fetch". */
 function describeError(error: unknown, { status }: Outcome): Failure {
   if (error instanceof ApiError) return createFailure(error.message)
-  return createFailure(
-    status === undefined
-      ? 'The gateway has not responded. The call may have been made.'
-      : 'The connection to the gateway was lost, so the result is incomplete.',
-  )
+  if (status === undefined) return markAsUncertain(createFailure('The gateway has not responded'))
+  return createFailure('The connection to the gateway was lost, so the result is incomplete.')
 }
 
 async function readResponse(response: Response, report: Report): Promise<void> {
@@ -73,7 +70,7 @@ async function readResponse(response: Response, report: Report): Promise<void> {
   const file = await response.blob()
   const content = type === 'application/octet-stream' ? { file } : await readContent(file)
   if (response.ok) report({ phase: 'done', ...content })
-  else report({ phase: 'failed', failure: parseFailure(content.text ?? ''), ...content })
+  else report({ phase: 'failed', failure: describeResponse(response.status, content.text ?? ''), ...content })
 }
 
 async function readStream(body: NonNullable<Response['body']>, report: Report): Promise<void> {

@@ -1,6 +1,8 @@
 import type { VNode } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { findUploadParameter } from '../../src/http/upload.ts'
 import type { MethodDescription } from '../../src/interface/introspection.ts'
+import { parametersOf } from '../../src/interface/parameters.ts'
 import { Text } from '../components/text.tsx'
 import { useDraft } from '../drafts.ts'
 import { Curl } from './curl.tsx'
@@ -35,8 +37,19 @@ export function CallForm({ callee, name, method }: CallFormProps): VNode {
     file: null,
   })
   const { outcome, start, stop } = useCall()
-  const fields = new URLSearchParams([...values].filter(([, value]) => value !== ''))
-  const call: Call = { ...callee, method: name, body: { Fields: fields, JSON: json, File: file }[mode] }
+  const names = method ? parametersOf(method).map((each) => each.name) : []
+  const hiddenArgument = mode === 'File' ? findFixedUploadParameter(method, names) : undefined
+  const fields = new URLSearchParams(
+    [...values].filter(([each, value]) => value !== '' && each !== hiddenArgument),
+  )
+  const fileArgument = mode === 'File' ? findUploadParameter(method, names, fields) : undefined
+  const call: Call = {
+    ...callee,
+    method: name,
+    body: { Fields: fields, JSON: json, File: file }[mode],
+    query: mode === 'File' ? fields : new URLSearchParams(),
+  }
+  const isRefused = outcome?.status?.startsWith('400') && hasSameArguments(outcome.call, call)
   const isRunning = outcome?.phase === 'waiting' || outcome?.phase === 'streaming'
   const submit = (event: Event): void => {
     event.preventDefault()
@@ -70,12 +83,14 @@ export function CallForm({ callee, name, method }: CallFormProps): VNode {
             ))}
           </fieldset>
         )}
-        {method && mode === 'Fields' && (
+        {method && (mode === 'Fields' || (mode === 'File' && names.length > 1)) && (
           <Fields
             method={method}
             values={values}
             change={(each, value) => change({ values: new Map(values).set(each, value) })}
-            issues={String(outcome?.body) === String(fields) ? (outcome?.failure?.issues ?? []) : []}
+            fileArgument={fileArgument}
+            hiddenArgument={hiddenArgument}
+            issues={isRefused ? (outcome?.failure?.issues ?? []) : null}
           />
         )}
         {mode === 'JSON' && (
@@ -90,7 +105,9 @@ export function CallForm({ callee, name, method }: CallFormProps): VNode {
           </label>
         )}
         <label hidden={mode !== 'File'}>
-          The file's content is sent as the only argument
+          <span>
+            The file's content is sent as <Text>{fileArgument ?? 'the first argument'}</Text>
+          </span>
           <input
             type="file"
             ref={(input) => showFile(input, file)}
@@ -111,6 +128,18 @@ export function CallForm({ callee, name, method }: CallFormProps): VNode {
       <Curl command={buildCurlCommand(call)} />
     </>
   )
+}
+
+/** Returns the parameter that gets a file whatever the fields say, if there is one. It needs no field. */
+function findFixedUploadParameter(
+  method: MethodDescription | undefined,
+  names: string[],
+): string | undefined {
+  return names.length === 1 ? names[0] : findUploadParameter(method, names, new Set(names))
+}
+
+function hasSameArguments(one: Call, other: Call): boolean {
+  return String(one.body) === String(other.body) && String(one.query) === String(other.query)
 }
 
 /** Puts a file that was chosen earlier into a new input. */

@@ -7,8 +7,8 @@ import { StreamTail } from './stream-tail.ts'
 
 export interface Outcome {
   readonly phase: 'waiting' | 'streaming' | 'done' | 'stopped' | 'failed'
-  /** The arguments that were sent. */
-  readonly body: Call['body']
+  /** What was sent. */
+  readonly call: Call
   /** Absent until there is a response. */
   readonly status?: string
   readonly seconds: number
@@ -36,7 +36,7 @@ export async function performCall(
   changed: (outcome: Outcome) => void,
 ): Promise<void> {
   const begin = performance.now()
-  let outcome: Outcome = { phase: 'waiting', body: call.body, seconds: 0 }
+  let outcome: Outcome = { phase: 'waiting', call, seconds: 0 }
   const report: Report = (changes) => {
     outcome = { ...outcome, seconds: (performance.now() - begin) / 1000, ...changes }
     changed(outcome)

@@ -15,6 +15,8 @@ export interface Call extends Callee {
    * Form fields, a JSON string or an upload. The gateway converts form fields to the types of the parameters.
    */
   readonly body: URLSearchParams | string | File | null
+  /** The other arguments of an upload. */
+  readonly query: URLSearchParams
 }
 
 /** Like `encodeURIComponent`, but does not throw for a lone surrogate. */
@@ -24,6 +26,10 @@ function encodeSegment(text: string): string {
 
 export function pathOf(name: string, member: string): string {
   return `call/${encodeSegment(name)}/${encodeSegment(member)}`
+}
+
+function targetOf({ interface: name, method, query }: Call): string {
+  return pathOf(name, method) + (query.size > 0 ? `?${query}` : '')
 }
 
 export function calleeHeaders({ instance, token }: Callee): Record<string, string> {
@@ -42,7 +48,7 @@ function headersOf(call: Call): Record<string, string> {
 
 export function send(call: Call, signal: AbortSignal): Promise<Response> {
   const headers = headersOf(call)
-  return request(pathOf(call.interface, call.method), {
+  return request(targetOf(call), {
     method: 'POST',
     headers,
     body: call.body,
@@ -55,7 +61,7 @@ export function send(call: Call, signal: AbortSignal): Promise<Response> {
  * shell histories.
  */
 export function buildCurlCommand(call: Call): string {
-  const url = urlOf(pathOf(call.interface, call.method))
+  const url = urlOf(targetOf(call))
   const headers = Object.entries(headersOf({ ...call, token: '' }))
   return [
     `curl --no-buffer --request POST ${quoteForShell(url)}`,

@@ -1,5 +1,6 @@
-import { type Introspection, type MethodDescription, parametersOf } from '../interface/introspection.ts'
+import type { Introspection, MethodDescription } from '../interface/introspection.ts'
 import { formatType } from '../interface/json-schema.ts'
+import { parametersOf } from '../interface/parameters.ts'
 import { printRows, type Streams } from './streams.ts'
 
 /** Prints one line for each attribute and method of an interface. */

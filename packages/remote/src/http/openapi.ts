@@ -3,13 +3,9 @@
 
 import { setTimeout } from 'node:timers/promises'
 import type { InterfaceLocator } from '../gateway/services.ts'
-import {
-  type Introspection,
-  type MethodDescription,
-  type Parameter,
-  parametersOf,
-} from '../interface/introspection.ts'
+import type { Introspection, MethodDescription } from '../interface/introspection.ts'
 import { fieldOf, type JsonSchema, typesOf } from '../interface/json-schema.ts'
+import { type Parameter, parametersOf } from '../interface/parameters.ts'
 import { isMemberName } from './call.ts'
 import { COMMON_PARAMETERS, COMPONENTS, describeResponses, SchemaComponents } from './openapi-components.ts'
 import { messageOf, PROBE_TIMEOUT_MS } from './probe.ts'

@@ -1,7 +1,6 @@
 import { resolveGetter } from './getters.ts'
-import type { JsonSchema, ValueDescription } from './json-schema.ts'
+import type { ValueDescription } from './json-schema.ts'
 import type { Member, Members } from './members.ts'
-import type { Argument } from './signature.ts'
 import { describeValues, findOptionalArguments } from './value-description.ts'
 
 /** The description of an interface that `introspect` returns. */
@@ -91,22 +90,4 @@ function describeMethod(method: Member): MethodDescription {
     idempotent: method.idempotent,
     schema: describeValues(method),
   }
-}
-
-/** A parameter in a method's description. */
-export interface Parameter extends Argument {
-  readonly type: JsonSchema
-}
-
-/** Returns the parameters of a described method, in their order. */
-export function parametersOf(method: MethodDescription): Parameter[] {
-  const { required_arguments: required, optional_arguments: optional, order, rest, schema } = method
-  const types = new Map(Object.entries((schema?.arguments.properties ?? {}) as Record<string, JsonSchema>))
-  const requiredNames = Array.isArray(schema?.arguments.required) ? schema.arguments.required : required
-  return (order ?? [...required, ...optional]).map((name) => ({
-    name,
-    optional: !requiredNames.includes(name),
-    ...(name === rest && { rest: true }),
-    type: types.get(name) ?? (name === rest ? { type: 'array', items: {} } : {}),
-  }))
 }

@@ -1,8 +1,9 @@
 // Converts between three descriptions of an object's methods and attributes: Pyro's metadata, this package's
 // `Introspection`, and the `Members` map.
 import { resolveGetter } from '../interface/getters.ts'
-import { type Introspection, parametersOf } from '../interface/introspection.ts'
+import type { Introspection } from '../interface/introspection.ts'
 import { createAttributeMember, createMethodMember, type Member, type Members } from '../interface/members.ts'
+import { parametersOf } from '../interface/parameters.ts'
 import { createMalformedError, toStringList } from './values/builder.ts'
 import { type Dict, dict, isRecord, Tuple } from './values/python.ts'
 

@@ -1,21 +1,16 @@
 // Formats numbers and strings for display.
 
+import { formatCount, formatDecimal, formatDuration, NONE } from '../src/http/dashboard/format.ts'
 import type { DownSince } from '../src/http/dashboard/views.ts'
 
-const integerFormat = new Intl.NumberFormat('en', { maximumFractionDigits: 0 })
-const threeDigitFormat = new Intl.NumberFormat('en', { maximumSignificantDigits: 3 })
-/** The placeholder for an unknown value. */
-export const NONE = '–'
-
-export function formatCount(value: number): string {
-  return integerFormat.format(value)
-}
-
-/** Formats a number with three significant digits, or as an integer from 100 upwards. */
-export function formatDecimal(value: number | null): string {
-  if (value === null) return NONE
-  return (Math.abs(value) >= 100 ? integerFormat : threeDigitFormat).format(value)
-}
+export {
+  formatBytes,
+  formatCell,
+  formatCount,
+  formatDecimal,
+  formatDuration,
+  NONE,
+} from '../src/http/dashboard/format.ts'
 
 export function formatRate(value: number | null): string {
   if (value === null || value === 0 || value >= 100) return formatDecimal(value)
@@ -27,12 +22,6 @@ export function formatPercent(share: number | null): string {
   if (share === null) return NONE
   if (share === 0 || share === 1) return `${share * 100}%`
   return share < 0.001 ? '< 0.1%' : `${Math.min(99.9, share * 100).toFixed(1)}%`
-}
-
-export function formatDuration(seconds: number): string {
-  if (seconds < 0.9995) return `${formatDecimal(seconds * 1000)} ms`
-  if (seconds < 120) return `${formatDecimal(seconds)} s`
-  return seconds < 7200 ? `${formatDecimal(seconds / 60)} min` : `${formatDecimal(seconds / 3600)} h`
 }
 
 /** Formats a value of `Date.now()`. The date is left out for the last twelve hours. */
@@ -57,12 +46,6 @@ export function formatLatency(seconds: number | null): string {
   if (seconds === null) return NONE
   if (seconds <= 0.0005) return '< 0.5 ms'
   return seconds >= 10 ? '> 10 s' : formatDuration(Number(seconds.toPrecision(2)))
-}
-
-export function formatBytes(size: number): string {
-  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB']
-  const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, size)) / 10))
-  return `${formatDecimal(size / 1024 ** power)} ${units[power]}`
 }
 
 export function formatPlural(amount: number, noun: string): string {

@@ -1,6 +1,6 @@
 import type { ComponentChildren, VNode } from 'preact'
 import type { Cell, Column, TableView } from '../../src/http/dashboard/views.ts'
-import { escapeControls, formatBytes, formatDuration, NONE } from '../format.ts'
+import { escapeControls, formatCell, NONE } from '../format.ts'
 import { Scrollable } from './lists.tsx'
 import { InstanceLink, Text } from './text.tsx'
 
@@ -73,11 +73,7 @@ export function OfferedTable({ table, showsInstance, filter }: OfferedTableProps
 function renderCell(cell: Cell, { unit }: Column): ComponentChildren {
   if (cell === null || cell === '' || (Array.isArray(cell) && cell.length === 0))
     return <span class="muted">{NONE}</span>
-  if (typeof cell === 'boolean') return cell ? 'yes' : 'no'
-  if (typeof cell === 'string') return <Text>{cell}</Text>
-  // A number without a unit may be an id, so it is neither rounded nor grouped
-  if (typeof cell === 'number')
-    return unit === null ? String(cell) : { bytes: formatBytes, seconds: formatDuration }[unit](cell)
+  if (!Array.isArray(cell)) return <Text>{formatCell(cell, unit)}</Text>
   return (
     <span class="tags">
       {cell.map(([name, text]) => (

@@ -2,12 +2,13 @@
 
 import type { Table } from '../../services/tables.ts'
 import { toPlainJson } from '../plain-json.ts'
+import { formatCell } from './format.ts'
 import type { Cell, Column } from './views.ts'
 
 export interface OfferedRow {
   readonly cells: ReadonlyMap<string, Cell>
   readonly problem: string | null
-  /** The row's text in lower case, for filtering. */
+  /** The text that the page shows, in lower case, for filtering. */
   readonly text: string
 }
 
@@ -53,21 +54,27 @@ function isTable(value: unknown): value is Table {
 }
 
 function toTable({ title, rows: rawRows, units }: Table): OfferedTable {
-  const rows = rawRows.map(toRow)
+  const rows = rawRows.map((row) => toRow(row, units))
   const names = new Set(rows.flatMap(({ cells }) => [...cells.keys()]))
   if (names.size > MAX_COLUMNS) throw new Error(`${truncate(title)} has more than ${MAX_COLUMNS} columns`)
-  const columns = [...names].map((name): Column => {
-    const unit = units?.[name]
-    return { name, unit: unit === 'bytes' || unit === 'seconds' ? unit : null }
-  })
+  const columns = [...names].map((name) => ({ name, unit: unitOf(name, units) }))
   const problems = rows.filter(({ problem }) => problem !== null).length
   return { title: truncate(title), columns, rows, problems }
 }
 
-function toRow({ problem: rawProblem, ...fields }: Readonly<Record<string, unknown>>): OfferedRow {
+function unitOf(column: string, units: Table['units']): Column['unit'] {
+  const unit = units?.[column]
+  return unit === 'bytes' || unit === 'seconds' ? unit : null
+}
+
+function toRow(
+  { problem: rawProblem, ...fields }: Readonly<Record<string, unknown>>,
+  units: Table['units'],
+): OfferedRow {
   const cells = new Map(Object.entries(fields).map(([name, value]) => [truncate(name), toCell(value)]))
   const problem = rawProblem ? formatValue(rawProblem) : null
-  return { cells, problem, text: [problem, ...cells.values()].join(' ').toLowerCase() }
+  const texts = cells.entries().map(([name, cell]) => formatCell(cell, unitOf(name, units)))
+  return { cells, problem, text: [problem, ...texts].join(' ').toLowerCase() }
 }
 
 function toCell(value: unknown): Cell {

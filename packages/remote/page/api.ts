@@ -1,6 +1,8 @@
 // Sends requests to the gateway. URLs are relative to the page, so that it also works under a reverse proxy's
 // path.
 
+import { readItem, writeItem } from './storage.ts'
+
 const KEY_ITEM = 'czmq-key'
 
 /** The error for a response with a failure status. */
@@ -13,18 +15,7 @@ export class ApiError extends Error {
   }
 }
 
-let key = tryOrNull(() => sessionStorage.getItem(KEY_ITEM)) ?? ''
-
-/**
- * Ignores errors, because a browser may block storage. The key then lasts only until the page is reloaded.
- */
-function tryOrNull<Result>(action: () => Result): Result | null {
-  try {
-    return action()
-  } catch {
-    return null
-  }
-}
+let key = readItem(KEY_ITEM) ?? ''
 
 /**
  * Resolves a path against the page, which is the gateway's root even if a proxy serves it without a trailing
@@ -41,7 +32,7 @@ export function hasKey(): boolean {
 /** Keeps the gateway's key until the tab is closed. */
 export function setKey(value: string): void {
   key = value
-  tryOrNull(() => sessionStorage.setItem(KEY_ITEM, value))
+  writeItem(KEY_ITEM, value)
 }
 
 /** Sends a request with the gateway's key. A header that HTTP cannot carry, such as a mistyped token, is refused here. */

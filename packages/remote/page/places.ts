@@ -2,6 +2,7 @@
 
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import { hrefOf, type Route, subjectOf } from './route.ts'
+import { readItem, writeItem } from './storage.ts'
 
 interface Place {
   readonly href: string
@@ -10,7 +11,9 @@ interface Place {
   readonly link: { readonly href: string; readonly index: number } | null
 }
 
-const placesBySubject = new Map<string, Place>()
+const PLACES_ITEM = 'czmq-places'
+
+const placesBySubject = new Map<string, Place>(JSON.parse(readItem(PLACES_ITEM) ?? '[]'))
 
 /** Returns the URL of a view as it was left, for the tabs. */
 export function lastHrefOf(route: Route): string {
@@ -39,19 +42,21 @@ function restorePlace(route: Route): void {
   scrollTo(0, scrollY)
 }
 
-/** Keeps the place of each view. It is restored once the view's content has loaded. */
+/** Keeps the place of each view, also across a reload. It is restored once the view's content has loaded. */
 export function usePlaces(route: Route, { isLoaded }: { isLoaded: boolean }): void {
   const subject = subjectOf(route)
-  const settled = useRef<string | null>(subject)
+  const settled = useRef(placesBySubject.has(subject) ? null : subject)
 
   useLayoutEffect(() => {
     history.scrollRestoration = 'manual'
     const save = (): void => {
       if (settled.current === subject) placesBySubject.set(subject, readPlace(route))
+      writeItem(PLACES_ITEM, JSON.stringify([...placesBySubject]))
     }
-    // This event precedes hashchange, at which the next view is rendered
-    addEventListener('popstate', save)
-    return () => removeEventListener('popstate', save)
+    // popstate precedes hashchange, at which the next view is rendered
+    const removed = new AbortController()
+    for (const type of ['popstate', 'pagehide']) addEventListener(type, save, { signal: removed.signal })
+    return () => removed.abort()
   }, [route])
 
   useLayoutEffect(() => {

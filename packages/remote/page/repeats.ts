@@ -1,5 +1,5 @@
 /**
- * Makes each button and download act once for one intention: the second click of a double click does nothing, and
+ * Makes each button and link act once for one intention: the second click of a double click does nothing, and
  * neither does a held Enter key. A button with `aria-disabled` does nothing at all; unlike `disabled`, it keeps the focus.
  */
 export function ignoreRepeats(): void {
@@ -8,7 +8,7 @@ export function ignoreRepeats(): void {
     event.stopPropagation()
   }
   const onClick = (event: MouseEvent): void => {
-    const control = event.target instanceof Element && event.target.closest('button, a[download]')
+    const control = event.target instanceof Element && event.target.closest('button, a')
     if (!control) return
     // Quick clicks are the way to turn several pages
     const isRepeat = event.detail > 1 && !control.closest('.pager')

@@ -25,13 +25,13 @@ export function Pager({ slice: { rows, offset, limit, total } }: { slice: Slice<
     <button
       type="button"
       aria-disabled={to < 0 || to >= total}
-      onClick={() => changeQuery({ offset: to > 0 ? String(to) : '' })}
+      onClick={({ currentTarget }) => turnPage(currentTarget, to)}
     >
       {label}
     </button>
   )
   return (
-    <div class="pager">
+    <div class="pager sticky">
       <span>
         {formatCount(offset + 1)} to {formatCount(offset + rows.length)} of {formatCount(total)}
       </span>
@@ -39,6 +39,13 @@ export function Pager({ slice: { rows, offset, limit, total } }: { slice: Slice<
       {button('Next', offset + limit)}
     </div>
   )
+}
+
+/** Shows another page from its beginning. The pager stays in view, and keeps the focus. */
+function turnPage(button: HTMLElement, offset: number): void {
+  changeQuery({ offset: offset > 0 ? String(offset) : '' })
+  const list = button.closest('.card')
+  if (list && list.getBoundingClientRect().top < 0) list.scrollIntoView()
 }
 
 /** A scrolling region. It is focusable, so that it can be scrolled with the keyboard. */

@@ -53,10 +53,11 @@ function View({ route, feed }: { route: Route; feed: Feed }): VNode | null {
       </Notice>
     )
   const { view, query } = route
-  if (feed.reply === null) return feed.error ? null : <p class="empty">Loading…</p>
+  if (feed.reply === null)
+    return <p class="empty">{feed.error ? 'This view cannot be loaded at present.' : 'Loading…'}</p>
   // The cast is safe, because the subject of the reply matches the route
   const replyOf = <Name extends keyof Views>(_: Name): Reply<Name> => feed.reply as Reply<Name>
-  if (view === 'calls') return <Calls query={query} />
+  if (view === 'calls') return <Calls query={query} downCallees={replyOf('callees').view} />
   if (view === 'instance') return <InstancePage name={query.name ?? ''} instance={replyOf('instance').view} />
   if (view === 'table') return <TablePage query={query} table={replyOf('table').view} />
   return <Overview query={query} reply={replyOf('instances')} />

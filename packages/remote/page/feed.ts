@@ -10,7 +10,7 @@ const POLL_INTERVAL_MS = 1000
 const FAST_POLL_INTERVAL_MS = 300
 /** Data is out of date if no reply has arrived for this long, as in a hidden tab or with a stalled gateway. */
 const MAX_AGE_MS = 3000
-const PATHS = { overview: 'instances', instance: 'instance', table: 'table', calls: 'summary' } as const
+const PATHS = { overview: 'instances', instance: 'instance', table: 'table', calls: 'callees' } as const
 
 export type Freshness = 'live' | 'paused' | 'late' | 'offline'
 
@@ -21,6 +21,8 @@ export interface Feed {
   readonly summary: Summary | undefined
   readonly error: Error | null
   readonly freshness: Freshness
+  /** Whether the reply is for an earlier filter, order or page than the user has chosen. */
+  readonly isBehind: boolean
   /** The `Date.now()` at which the data was current; null if there is none. */
   readonly updatedAt: number | null
   readonly isPaused: boolean
@@ -42,9 +44,9 @@ function intervalAfter(reply: Reply<keyof Views> | null): number {
 export function useFeed(route: Route): Feed {
   const [pause, setPause] = useState<Pause | null>(null)
   const [attempt, setAttempt] = useState(0)
-  const query = { ...(route.view !== 'calls' && route.query), snapshot: pause?.snapshot }
+  const path = `dashboard/${PATHS[route.view]}?${searchOf({ ...route.query, snapshot: undefined })}`
   const { value, error, latest } = usePolling<Reply<keyof Views>>({
-    path: `dashboard/${PATHS[route.view]}?${searchOf(query)}`,
+    path: pause ? `${path}&snapshot=${pause.snapshot}` : path,
     subject: subjectOf(route),
     interval: pause ? undefined : intervalAfter,
     attempt,
@@ -62,6 +64,7 @@ export function useFeed(route: Route): Feed {
     summary: needsKey(error) ? undefined : latest?.value.summary,
     error,
     freshness: error ? 'offline' : pause ? 'paused' : isLate ? 'late' : 'live',
+    isBehind: value !== null && latest?.path.replace(/&snapshot=[^&]*$/, '') !== path,
     updatedAt,
     isPaused: pause !== null,
     togglePause: () => setPause(pause ? null : { snapshot: 'new', at: null }),

@@ -23,8 +23,13 @@ export interface Poll<Value> {
 export interface Polled<Value> {
   readonly value: Value | null
   readonly error: Error | null
-  /** The latest value for any subject, and the `Date.now()` of its arrival. */
-  readonly latest: { readonly subject: string; readonly value: Value; readonly at: number } | null
+  /** The latest value for any subject, with its path, and the `Date.now()` of its arrival. */
+  readonly latest: {
+    readonly subject: string
+    readonly path: string
+    readonly value: Value
+    readonly at: number
+  } | null
 }
 
 /** Polls the gateway. Polling pauses while the tab is hidden, so that the gateway can stop polling the services. */
@@ -42,7 +47,7 @@ export function usePolling<Value>({ path, subject, headers, interval, attempt }:
         if (stopped.signal.aborted) return
         const hasFailed = value instanceof Error
         setFailure(hasFailed ? { subject, error: value } : null)
-        if (!hasFailed) setLatest({ subject, value, at: Date.now() })
+        if (!hasFailed) setLatest({ subject, path, value, at: Date.now() })
 
         if (hasFailed ? needsKey(value) : !interval) return
         await waitForNextPoll(interval?.(hasFailed ? null : value) ?? RETRY_DELAY_MS)

@@ -1,10 +1,11 @@
 import type { VNode } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import type { Views } from '../../src/http/dashboard/views.ts'
 import type { Introspection } from '../../src/interface/introspection.ts'
 import { ApiError } from '../api.ts'
-import { Notice, Text } from '../components/text.tsx'
+import { InstanceLink, Notice, Text } from '../components/text.tsx'
 import { useDraft } from '../drafts.ts'
-import { escapeControls } from '../format.ts'
+import { escapeControls, formatOutage } from '../format.ts'
 import { usePolling } from '../polling.ts'
 import { changeQuery, hrefOf, type Query } from '../route.ts'
 import { CallForm } from './call-form.tsx'
@@ -14,7 +15,7 @@ const listInterval = (): number => 2000
 /** Each of these requests is a call of the service, so they are rarer. */
 const descriptionInterval = (): number => 5000
 
-export function Calls({ query }: { query: Query }): VNode {
+export function Calls({ query, downCallees }: { query: Query; downCallees: Views['callees'] }): VNode {
   const [typed, changeTyped] = useDraft('token', { token: '' })
   // The service gets a token only once it is complete
   const [token, setToken] = useState(typed.token)
@@ -98,6 +99,11 @@ export function Calls({ query }: { query: Query }): VNode {
           </nav>
         </div>
         <div class="stack" ref={form}>
+          {downCallees.map(({ name: instance, down }) => (
+            <Notice key={instance}>
+              <InstanceLink name={instance} /> is down. {down && `${formatOutage(down)}.`}
+            </Notice>
+          ))}
           {failure && (
             <Notice>
               <Text>{failure.message}</Text>

@@ -17,7 +17,7 @@ const BADGES: Record<Freshness, [look: string, label: string]> = {
 
 /** The tabs, and whether the page is current. It stays in view while the page scrolls. */
 export function Header({ route, feed }: { route: Route; feed: Feed }): VNode {
-  const { error } = feed
+  const { error, isBehind } = feed
   return (
     <header>
       <Bar route={route} feed={feed} />
@@ -30,6 +30,7 @@ export function Header({ route, feed }: { route: Route; feed: Feed }): VNode {
           ) : (
             'The gateway does not respond, so this page is out of date.'
           )}
+          {isBehind && ' Your last choice, such as a filter, applies once the page is updated.'}
         </Notice>
       )}
     </header>

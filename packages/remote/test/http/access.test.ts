@@ -120,7 +120,7 @@ describe('the HTTP gateway', () => {
 
   it('needs its key for calls, descriptions and the dashboard, but not for /health', async () => {
     await start({ key: KEY })
-    for (const path of ['call/com.foo.shop/who', 'openapi.json', 'dashboard/summary'])
+    for (const path of ['call/com.foo.shop/who', 'openapi.json', 'dashboard/callees'])
       assert.equal((await ask(path)).status, 401, path)
     assert.equal((await ask('health')).status, 200)
   })
@@ -147,7 +147,7 @@ describe('the HTTP gateway', () => {
   it("neither calls nor shows what the 'names' option hides", async () => {
     await start({ names: /^com\.foo\./ })
     assert.equal((await ask('call/com.hidden/tables', { method: 'POST' })).status, 404)
-    await until(async () => (await ask('dashboard/summary')).text.includes('"checking":0'))
+    await until(async () => (await ask('dashboard/callees')).text.includes('"checking":0'))
     for (const path of [
       'services',
       'metrics',

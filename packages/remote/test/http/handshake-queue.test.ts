@@ -48,7 +48,7 @@ describe("the gateway's CURVE handshakes", () => {
     const begin = performance.now()
     const scraped = fetch(`${url}metrics`).then((response) => response.text())
     await until(async () => {
-      await (await fetch(`${url}dashboard/summary`)).text()
+      await (await fetch(`${url}dashboard/callees`)).text()
       return times.length >= 2 * (MAX_CONCURRENT_HANDSHAKES + 1)
     })
     assert(times.filter((each) => each < begin + 0.9 * MAX_SLOT_MS).length <= 2 * MAX_CONCURRENT_HANDSHAKES)

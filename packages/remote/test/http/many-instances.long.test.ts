@@ -29,8 +29,8 @@ describe('the dashboard with many instances', function () {
         .register('tcp://127.0.0.1:1', ['com.foo.a'], `/a/${index}`, { lease: 600_000 })
     await Promise.all([killed.readLine(), failing.registered])
     const { url } = also(await HttpGateway.start({ context: client, grace: 0 }))
-    const states = async (): Promise<Reply<'summary'>['summary']['states']> =>
-      ((await (await fetch(`${url}dashboard/summary`)).json()) as Reply<'summary'>).summary.states
+    const states = async (): Promise<Reply<'callees'>['summary']['states']> =>
+      ((await (await fetch(`${url}dashboard/callees`)).json()) as Reply<'callees'>).summary.states
     await until(async () => (await states()).up === 2)
     const begin = performance.now()
     await killed.close()

@@ -2,7 +2,7 @@ import type { Context } from '../../client/context.ts'
 import type { Exposure } from '../../gateway/exposure.ts'
 import { HttpFailure } from '../failure.ts'
 import type { HealthCheck } from '../health.ts'
-import { buildInstanceView, buildOverview, buildSummary } from './instance-views.ts'
+import { buildInstanceView, buildOverview, buildSummary, listDownCallees } from './instance-views.ts'
 import { Monitor } from './monitor.ts'
 import { KeptSnapshots, type Snapshot } from './snapshots.ts'
 import { buildTableView } from './table-views.ts'
@@ -22,7 +22,7 @@ export class Dashboard {
   constructor(context: Context, exposure: Exposure, health: HealthCheck) {
     this.#monitor = new Monitor(context, exposure, health)
     this.#views = {
-      summary: () => null,
+      callees: (snapshot, query) => listDownCallees(snapshot, query, exposure),
       instances: (snapshot, query) => buildOverview(snapshot, query, exposure),
       instance: ({ instances }, query) => {
         const instance = instances.find(({ record }) => record.service === query.get('name'))

@@ -170,7 +170,8 @@ export interface TableView extends Slice<TableRow> {
  * name.
  */
 export interface Views {
-  summary: null
+  /** The instances to which a call would go, if all of them are down; otherwise, none. */
+  callees: Pick<InstanceRow, 'name' | 'down'>[]
   instances: OverviewView
   instance: InstanceView | null
   table: TableView | null

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import type { Page } from 'puppeteer-core'
 import { z } from 'zod'
 import { hasBrowser } from '../../../../test/helpers/browser.ts'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { checkAccessible, isInView, textsOf, waitForText } from '../../../../test/helpers/tab.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { deferred } from '../helpers/fixtures.ts'
@@ -11,6 +14,7 @@ import { useDashboard } from './page.ts'
 describeWith('chromium', hasBrowser, "the dashboard's calls", function () {
   this.timeout(180_000)
   const { bed, open, start, submit } = useDashboard()
+  const folder = freshFolder()
   let page: Page
   beforeEach(() => {
     page = bed().page
@@ -84,6 +88,9 @@ describeWith('chromium', hasBrowser, "the dashboard's calls", function () {
     await open('#/calls?interface=com.foo.x')
     await submit()
     await waitForText(page, '.result [role=alert]', /^Method 'quote' requires argument 'symbol'$/)
+    assert.deepEqual(await textsOf(page, 'label:has([aria-invalid=true]) .bad'), [
+      'This argument is required',
+    ])
 
     await page.select('[name=interface]', 'com.foo.bank')
     for (const [name, value] of Object.entries({ from: '1', to: 'x', amount: '3' }))
@@ -95,6 +102,55 @@ describeWith('chromium', hasBrowser, "the dashboard's calls", function () {
     await checkAccessible(page)
     await page.locator('[data-argument=to]').fill('2')
     assert.deepEqual(await page.evaluate(marked), [])
+  })
+
+  it('show the path of each problem inside an argument', async () => {
+    const address = z.object({ zip: z.string(), lines: z.array(z.string()) })
+    const methods = { ship: { schema: { args: [address] } } }
+    ;(await start('/1', { run: () => 1 })).provide('com.foo.post', { ship: (to: unknown) => to }, { methods })
+    await open('#/calls?interface=com.foo.post')
+    await page.locator('[data-argument=to]').fill('{"lines":[1]}')
+    await submit()
+    await waitForText(page, '.result .badge', /Failed/)
+    const messages = await textsOf(page, '.fields .bad')
+    assert.deepEqual(
+      messages.map((each) => each.split(':')[0]),
+      ['zip', 'lines.0'],
+    )
+  })
+
+  it('may have been made if they were stopped or have timed out', async () => {
+    await start('/1', { slow: () => new Promise(() => {}) })
+    await open('#/calls', { timeout: 120_000 })
+    await submit()
+    await waitForText(page, '.result .badge', /Waiting/)
+    await page.locator('.actions [type=button]').click()
+    await waitForText(page, '.result', /Stopped.*The call may have been made\.$/)
+
+    await open('#/calls', { timeout: 1000 })
+    await submit()
+    await waitForText(page, '.result', /Failed504.*no reply.*\. The call may have been made\./)
+  })
+
+  it('send a file together with other arguments', async () => {
+    const upload = (name: string, bytes: Uint8Array, copies = 1) => `${name} ${bytes.length} ${copies}`
+    const methods = { upload: { attachments: ['bytes', null] as [string, null] } }
+    ;(await start('/1', { upload })).provide('com.foo.declared', { upload }, { methods })
+    const file = join(folder(), 'logo.png')
+    writeFileSync(file, 'abc')
+
+    for (const name of ['com.foo.declared', 'com.foo.x']) {
+      await open(`#/calls?interface=${name}`)
+      await page.locator('[value=File]').click()
+      await page.locator('[data-argument=name]').fill('a&b')
+      await page.locator('[data-argument=copies]').fill('2')
+      await waitForText(page, 'label', /^The file's content is sent as bytes$/)
+      await (await page.$('input[type=file]'))?.uploadFile(file)
+      await submit()
+      await waitForText(page, '.result pre', /^"a&b 3 2"$/)
+      await waitForText(page, '.curl pre', /upload\?name=a%26b&copies=2'.*--data-binary/s)
+    }
+    await checkAccessible(page)
   })
 
   it('list a service that starts later, without changing the selection', async () => {

@@ -59,6 +59,11 @@ describeWith('chromium', hasBrowser, "the dashboard's figures", function () {
       'grayscale(1)',
     )
     await checkAccessible(page)
+
+    await page.type('.filter', '3')
+    await waitForText(page, '[role=alert]', /out of date\. Your last choice, such as a filter, applies once/)
+    await page.locator('tbody a').click()
+    await waitForText(page, 'main', /^This view cannot be loaded at present\.$/)
   })
 
   it('stay as they were at Pause, in every view and after the gateway has stopped polling', async () => {
@@ -106,8 +111,13 @@ describeWith('chromium', hasBrowser, "the dashboard's figures", function () {
     await page.goBack()
     await page.waitForFunction(`document.activeElement.matches('${link}')`)
     assert.equal(await page.evaluate('scrollY'), scrollY)
+    await page.reload()
+    await page.waitForFunction(`document.activeElement.matches('${link}')`)
+    assert.equal(await page.evaluate('scrollY'), scrollY)
+
     await page.locator('nav a:last-child').click()
     await waitForText(page, 'h1', /Calls/)
+    await page.reload()
     await page.locator('nav a').click()
     await waitForText(page, 'h1', /Overview/)
     assert.match(page.url(), /#\/\?sort=rate&filter=row$/)
@@ -125,6 +135,36 @@ describeWith('chromium', hasBrowser, "the dashboard's figures", function () {
       for (const type of ['mousePressed', 'mouseReleased'] as const)
         await session.send('Input.dispatchMouseEvent', { type, x, y, button: 'left', clickCount })
       await waitForText(page, '.pager', new RegExp(`^${50 * clickCount + 1} to `))
+    }
+  })
+
+  it('show the next page from its beginning, with the pager still in view', async () => {
+    const rows = Array.from({ length: 160 }, (_, number) => ({ number }))
+    await start('/1', { tables: () => [{ title: 'Jobs', rows }] }, { data: { [TABLES]: 'com.foo.x' } })
+    await open('#/table?title=Jobs')
+    await waitForText(page, '.pager', /^1 to 50 /)
+    await page.evaluate('scrollTo(0, 1e6)')
+    await page.click('.pager button:last-child')
+    await waitForText(page, '.pager', /^51 to /)
+    assert.deepEqual([await isInView(page, 'tbody tr'), await isInView(page, '.pager')], [true, true])
+  })
+
+  it('are filtered by the text that a table shows', async () => {
+    const rows = [
+      { name: 'large', size: 3 * 2 ** 20, age: 0.25, done: false },
+      { name: 'small', size: 300, age: 600, done: true },
+    ]
+    const tables = () => [{ title: 'Jobs', rows, units: { size: 'bytes', age: 'seconds' } }]
+    await start('/1', { tables }, { data: { [TABLES]: 'com.foo.x' } })
+    await open('#/table?title=Jobs')
+    for (const [filter, name] of Object.entries({
+      MiB: 'large',
+      yes: 'small',
+      '250 ms': 'large',
+      '10 min': 'small',
+    })) {
+      await page.locator('.filter').fill(filter)
+      await waitForText(page, '.offered:not(:has(tr + tr)) tbody', new RegExp(name))
     }
   })
 

@@ -1,47 +1,97 @@
 import assert from 'node:assert/strict'
+import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { createServer, request, type Server } from 'node:http'
-import type { AddressInfo } from 'node:net'
-import { hasBrowser, launchBrowser, openPage } from '../../../../test/helpers/browser.ts'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { hasBrowser } from '../../../../test/helpers/browser.ts'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
+import { freePort } from '../../../../test/helpers/port.ts'
 import { waitForText } from '../../../../test/helpers/tab.ts'
-import { useGateway } from './gateway.ts'
+import { until } from '../../../../test/helpers/until.ts'
+import { useDashboard } from './page.ts'
 
-/** Serves a gateway below `/czmq`, and replaces the Host header, as nginx does by default. */
-function reverseProxy(target: URL): Server {
-  return createServer((incoming, outgoing) => {
-    const { url = '', method, headers } = incoming
-    if (!url.startsWith('/czmq')) return void outgoing.writeHead(404).end()
-    const path = url.replace(/^\/czmq\/?/, '/')
-    const forwarded = request(target, { path, method, headers: { ...headers, host: target.host } }, (reply) =>
-      reply.pipe(outgoing.writeHead(reply.statusCode ?? 502, reply.headers)),
-    )
-    incoming.pipe(forwarded.on('error', () => outgoing.destroy()))
-  })
+const hasNginx = spawnSync('nginx', ['-v']).status === 0
+
+/** Starts an nginx that serves a gateway below `/czmq`. By default, it replaces the Host header. */
+async function startNginx(folder: string, gateway: string): Promise<{ url: string; close(): Promise<void> }> {
+  const address = `127.0.0.1:${await freePort('tcp')}`
+  const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
+    (name) => `${name}_temp_path ${name};`,
+  )
+  writeFileSync(
+    join(folder, 'nginx.conf'),
+    `daemon off; master_process off; pid nginx.pid; events {}
+    http {
+      access_log off; ${paths.join(' ')}
+      server {
+        listen ${address};
+        location = /czmq { proxy_pass ${gateway}; }
+        location /czmq/ { proxy_pass ${gateway}; }
+      }
+    }`,
+  )
+  const nginx = spawn('nginx', ['-p', folder, '-c', 'nginx.conf', '-e', 'error.log'], { stdio: 'inherit' })
+  const exit = once(nginx, 'exit')
+  const url = `http://${address}/czmq`
+  await until(() => fetch(url, { method: 'HEAD' }).then(Boolean, () => false))
+  return {
+    url,
+    async close() {
+      nginx.kill()
+      await exit
+    },
+  }
 }
 
-describeWith('chromium', hasBrowser, 'the dashboard behind a reverse proxy', function () {
-  this.timeout(180_000)
-  const { start } = useGateway({ answer: () => 42 })
+describeWith(
+  'chromium and nginx',
+  hasBrowser && hasNginx,
+  'the dashboard behind a reverse proxy',
+  function () {
+    this.timeout(180_000)
+    const folder = freshFolder()
+    const { also, bed, open, start, submit } = useDashboard()
 
-  it('can call a method when opened at a path prefix without a trailing slash', async () => {
-    const key = 'a key of sufficient length'
-    const proxy = reverseProxy(new URL((await start({ key })).url))
-    const browser = await launchBrowser()
-    try {
-      await once(proxy.listen(0, '127.0.0.1'), 'listening')
-      const root = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}/czmq`
-      const { page } = await openPage(browser)
-      await page.goto(`${root}#/calls?interface=com.foo.x`)
+    it('can call a method when opened at a path prefix without a trailing slash', async () => {
+      await start('/1', {
+        answer: () => 42,
+        async *news() {
+          yield 'first'
+          await new Promise(() => {})
+        },
+      })
+      const key = 'a key of sufficient length'
+      const gateway = await open('', { key })
+      const { url } = also(await startNginx(folder(), gateway.url))
+      const { page } = bed()
+      await page.goto(url)
       await page.locator('[name=key]').fill(key)
-      await page.locator('button[type=submit]').click()
+      await submit()
+      await waitForText(page, 'tbody', /^Up\/1/)
+
+      await page.locator('nav a:last-child').click()
       await waitForText(page, '.curl pre', /call.com.foo.x.answer/)
-      await page.locator('button[type=submit]').click()
+      await submit()
       await waitForText(page, '.result pre', /^42$/)
-      assert.ok((await page.content()).includes(`${root}/call/com.foo.x/answer`))
-    } finally {
-      await browser.close()
-      proxy.close()
-    }
-  })
-})
+      assert.ok((await page.content()).includes(`${url}/call/com.foo.x/answer`))
+
+      // nginx would hold back the item of a stream that has not ended
+      await page.locator('.members a:nth-child(2)').click()
+      await waitForText(page, 'form h2', /^news/)
+      await submit()
+      await waitForText(page, '.result pre', /^"first"$/)
+
+      await page.locator('.members a').click()
+      await waitForText(page, 'form h2', /^answer/)
+      await gateway.close()
+      await waitForText(page, '.live', /Offline/)
+      await submit()
+      await waitForText(
+        page,
+        '.result [role=alert]',
+        /^The gateway has not responded\. The call may have been made\.$/,
+      )
+    })
+  },
+)

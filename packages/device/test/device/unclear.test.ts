@@ -48,6 +48,21 @@ const NOTICES = `% Login disabled on line 2, until 'password' is set
 % use 'write' command to make license boot config take effect on next boot
 %Default route without gateway, if not a point-to-point interface, may impact performance`
 
+const IOS_ADVICE = {
+  OSPF: '% OSPF will not operate on this interface until IP is configured on it.',
+  'RSA keys': 'Please create RSA keys to enable SSH (and of atleast 768 bits for SSH v2).',
+  'a crypto map':
+    '% NOTE: This new crypto map will remain disabled until a peer\n        and a valid access list have been configured.',
+  'an IKEv2 policy': 'IKEv2 policy MUST have atleast one complete proposal attached',
+  'an IKEv2 profile':
+    'IKEv2 profile MUST have:\n   1. A local and a remote authentication method.\n   2. A match identity statement.',
+  'an old command':
+    " Warning: The CLI will be deprecated soon\n 'radius-server host 192.0.2.1'\n Please move to 'radius server <name>' CLI.",
+}
+
+const FRR_HEADING = '% Configuration applied with notes:'
+const FRR_UNCHANGED = `${FRR_HEADING}\nNo changes found to be committed!`
+
 describe('configure() classifies a reply', () => {
   const cases: Record<string, [driver: string, command: string, reply: string, verdict?: string]> = {
     'as refused: a bad mask on IOS': ['ios', 'line', 'Bad mask /28 for address 192.0.2.64', 'refused'],
@@ -158,6 +173,33 @@ describe('configure() classifies a reply', () => {
       're0:\nconfiguration check succeeds\nre1:\ncommit complete',
     ],
     'as ok: "Set." on Garderos': ['garderos', 'line', 'Set.'],
+    'as ok: a line that changes nothing on FRRouting': ['frr', 'line', FRR_UNCHANGED],
+    'as ok: a route that FRRouting cannot install yet': [
+      'frr',
+      'line',
+      `${FRR_HEADING}\nSTATICD: Static Route to 10.1.0.0/16 not installed currently because dependent config not fully available`,
+    ],
+    "as refused: another daemon's refusal after a note": [
+      'frr',
+      'line',
+      `${FRR_UNCHANGED}\n% Configuration failed.`,
+      'refused',
+    ],
+    'as unclear: an unknown note of FRRouting': [
+      'frr',
+      'line',
+      `${FRR_HEADING}\nZEBRA: The moon is full`,
+      'unclear',
+    ],
+  }
+  for (const [topic, text] of Object.entries(IOS_ADVICE)) {
+    cases[`as ok: the advice of IOS on ${topic}`] = ['ios', 'line', text]
+    cases[`as refused: an error after the advice on ${topic}`] = [
+      'ios',
+      'line',
+      `${text}\n % Invalid input`,
+      'refused',
+    ]
   }
   itConcurrently(cases, async ([name, command, reply, verdict]) => {
     const { outcome } = await runConfigure(name, { [command]: reply }, { save: true, onUnclear: 'stop' })

@@ -1,6 +1,6 @@
 // Most lines are typed as they are. In POSIX shells and zsh, a statement can also be wrapped: it is quoted,
 // and run by `eval` between two functions of the setup. `_czmq_begin` prints a mark. `_czmq_end` restores our
-// prompt, or prints it as a line if the prompt or its hook is read-only. Both functions preserve `$?`.
+// prompt, or prints it as a line if the prompt is read-only or is not expanded. Both functions preserve `$?`.
 
 import { type AnalysedStatement, Command } from './analysis.ts'
 import { measureLongestLine, SHORT_LINE_BYTES } from './long-lines.ts'

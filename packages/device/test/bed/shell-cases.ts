@@ -1,7 +1,7 @@
 // An administrator's commands, for the comparison of `device()` with `ssh host command`.
 
 export const POSIX_SHELLS = ['bash', 'dash', 'zsh', 'ash'] as const
-export type Shell = (typeof POSIX_SHELLS)[number] | 'fish' | 'tcsh'
+export type Shell = (typeof POSIX_SHELLS)[number] | 'fish' | 'tcsh' | 'bsd'
 
 export interface ShellCase {
   /** The commands, which run in one session. The result of the last is compared. */

@@ -4,7 +4,7 @@ import { buildSetup } from '../../src/session/shell-setup.ts'
 
 describe("a shell's setup", () => {
   it('is short enough for any terminal and line editor', () => {
-    for (const dialect of ['posix', 'zsh', 'fish', 'csh'] as const)
+    for (const dialect of ['posix', 'static', 'zsh', 'fish', 'csh'] as const)
       for (const line of buildSetup(dialect, '12345678', 1_000_000))
         ok(line.length <= SHORT_LINE_BYTES, dialect)
   })

@@ -1,5 +1,6 @@
 // Runs the same commands through `device()` and through `ssh host command`, with a real sshd.
 // With SHELL_TRANSPORT=ssh2 or openssh, all shells use that transport.
+// With BSD_SH=PROGRAM, that shell is tested instead of the usual ones.
 
 import { deepEqual, fail } from 'node:assert/strict'
 import { execFile, execFileSync } from 'node:child_process'
@@ -22,10 +23,13 @@ import {
 } from '../bed/shell-cases.ts'
 import { HAS_SSHD, type Sshd, startSshd } from '../bed/sshd.ts'
 
+const { BSD_SH } = process.env
+const COMMANDS: Partial<Record<Shell, string | undefined>> = { ash: 'busybox ash', bsd: BSD_SH }
 const STARTUP_FILE: Readonly<Record<Shell, string>> = {
   bash: '.bashrc',
   dash: '.shrc',
   ash: '.shrc',
+  bsd: '.shrc',
   zsh: '.zshrc',
   fish: '.config/fish/config.fish',
   tcsh: '.tcshrc',
@@ -55,7 +59,7 @@ class Host {
   }
 
   async start(): Promise<void> {
-    const shell = this.#shell === 'ash' ? 'busybox ash' : this.#shell
+    const shell = COMMANDS[this.#shell] ?? this.#shell
     this.#server = await startSshd(['KexAlgorithms curve25519-sha256'], (home) => {
       this.#home = home
       const start = `exec env -i -C ${home} HOME=${home} ENV=${home}/.shrc TERM=dumb LANG=C.UTF-8 PATH=/usr/bin:/bin ${shell}`
@@ -99,7 +103,7 @@ class Host {
   }
 
   async #runBySsh({ steps }: ShellCase): Promise<[text: string, status: number]> {
-    const isPosix = POSIX_SHELLS.some((each) => each === this.#shell)
+    const isPosix = !['fish', 'tcsh'].includes(this.#shell)
     const earlier = steps.slice(0, -1).map((each) => (isPosix ? `{ ${each}\n} >/dev/null` : each))
     return this.#ssh('127.0.0.1', [...earlier, steps.at(-1)].join('\n'))
   }
@@ -159,7 +163,7 @@ async function runCases(host: ReturnType<typeof device>, cases: readonly ShellCa
  * is spent waiting.
  */
 function describeShells(shells: readonly Shell[], define: (compare: Comparison) => void): void {
-  const programs = [...shells.map((each) => (each === 'ash' ? 'busybox' : each)), 'git', 'less', 'ps']
+  const programs = [...shells.map((each) => COMMANDS[each]?.split(' ')[0] ?? each), 'git', 'less', 'ps']
   const title = `in ${shells.join(', ')}:`
   describeWith(`sshd, ${programs.join(', ')}`, HAS_SSHD && programs.every(hasProgram), title, () => {
     const hosts = new Map(shells.map((each) => [each, new Host(each)]))
@@ -185,12 +189,13 @@ type Comparison = (cases: readonly ShellCase[], startup?: (typeof STARTUP_FILES)
 describeOnLinux('a session and its replay give what "ssh host command" gives', function () {
   this.timeout(180_000)
 
-  describeShells(POSIX_SHELLS, (compare) => {
+  describeShells(BSD_SH ? ['bsd'] : POSIX_SHELLS, (compare) => {
     for (const [topic, cases] of Object.entries(STATELESS)) it(topic, () => compare(cases))
     for (const each of STATEFUL) it(titleOf(each.steps), () => compare([each]))
-    for (const each of STARTUP_FILES)
+    for (const each of BSD_SH ? [] : STARTUP_FILES)
       it(`commands after the startup file ${titleOf([each[1]])}`, () => compare(AFTER_STARTUP, each))
   })
 
+  if (BSD_SH) return
   describeShells(['fish', 'tcsh'], (compare) => it('a short list of commands', () => compare(OTHER_DIALECTS)))
 })

@@ -88,6 +88,7 @@ describeWith('sshd', HAS_SSHD, 'commands on a host', () => {
   it('are cancelled by a timeout or a signal, and the next one runs in a new session', async () => {
     await host('variable=1')
     await rejects(host('cat', { timeout: 300 }), Timeout)
+    await rejects(host('echo $variable'), { name: 'ConnectionLost', delivered: false })
     equal(await host('echo $variable'), '')
     await rejects(host('cat', { signal: AbortSignal.timeout(300) }), { name: 'Cancelled' })
     equal(await host('echo b'), 'b')

@@ -1,12 +1,17 @@
 import { equal, rejects } from 'node:assert/strict'
+import { join } from 'node:path'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { type Device, device } from '../../src/index.ts'
 import { itNeeding } from '../bed/programs.ts'
 import { fixedScript, withScript } from '../bed/scripted.ts'
 
+const LOST_VARIABLES = { name: 'ConnectionLost', delivered: false, message: /lost the shell's variables/ }
 const router = fixedScript('r1>', {}, { enable: 'r1#', configure: 'r1(config)#', end: 'r1#' })
 
 describe('after a session has ended', () => {
+  const folder = freshFolder()
+
   it('the next command re-enters privileged mode', () =>
     withScript(router, { driver: 'cisco-ios' }, async ({ host, hangUp }) => {
       await host.enter('privileged')
@@ -37,11 +42,47 @@ describe('after a session has ended', () => {
         await host('show clock')
       }))
 
-  itNeeding(['script'], 'the command after a Timeout runs without the variables', async () => {
+  itNeeding(
+    ['script'],
+    'the command after a Timeout or a cancel is not sent without the variables',
+    async () => {
+      await using host = device('local:///bin/sh')
+      await host('export KEPT=1')
+      await rejects(host('cat', { timeout: 50 }), { name: 'Timeout' })
+      await rejects(host('env'), LOST_VARIABLES)
+      equal(await host('echo "[$KEPT]"'), '[]')
+
+      await host('KEPT=2')
+      const controller = new AbortController()
+      host.on('output', (text) => text.includes('started') && controller.abort())
+      await rejects(host("echo star''ted; cat", { signal: controller.signal }), { name: 'Cancelled' })
+      await rejects(host('true'), LOST_VARIABLES)
+    },
+  )
+
+  itNeeding(['script'], 'open() accepts the loss of the variables', async () => {
     await using host = device('local:///bin/sh')
     await host('export KEPT=1')
-    await rejects(host('cat', { timeout: 50 }), { name: 'Timeout', message: /variables are lost/ })
-    equal(await host('echo "[$KEPT]"'), '[]')
+    await rejects(host('cat', { timeout: 50 }), { name: 'Timeout' })
+    await host.open()
+    await host('export KEPT=2')
+    equal(await host('echo $KEPT'), '2')
+  })
+
+  itNeeding(['script'], 'a replay goes on without the variables', async () => {
+    const file = join(folder(), 'transcript')
+    await using host = device('local:///bin/sh')
+    host.record(file)
+    await host('export KEPT=1')
+    await rejects(host('cat', { timeout: 50 }), { name: 'Timeout' })
+    await host.open()
+    await host('echo later')
+    await host.close()
+
+    await using replayed = device(`replay://${file}`)
+    await replayed('export KEPT=1')
+    await rejects(replayed('cat', { timeout: 50 }), { name: 'Timeout' })
+    equal(await replayed('echo later'), 'later')
   })
 
   itNeeding(
@@ -56,7 +97,7 @@ describe('after a session has ended', () => {
       equal(await host('pwd'), '/usr/lib')
       await host('cd "$(dirname /usr/share/x)"')
       await host('name=1')
-      await rejects(host('cat', { timeout: 50 }), { name: 'Timeout', message: /variables are lost/ })
+      await rejects(host('cat', { timeout: 50 }), { name: 'Timeout' })
       await rejects(host('pwd'), { name: 'ConnectionLost', delivered: false, message: /directory/ })
     },
   )

@@ -12,17 +12,21 @@ export const FRR_LINES: readonly (readonly [block: readonly string[], lines: str
     ip route 10.2.0.0 255.0.255.0 Null0
     no ip route 10.99.0.0/16 Null0
     ipv6 route 2001:db8::/32 Null0
+    ipv6 route 2001:db8::/129 Null0
+    ip route 10.3.0.0/16 Null0 tag none
     ip route
     i
     bogus
     log file /nonexistent/frr.log
     log timestamp precision 3
+    log timestamp precision 9
     ip prefix-list P seq 5 permit 10.0.0.0/8 le 24
     ip prefix-list P seq 10 permit 10.0.0.0/16 le 8
     ip prefix-list P seq 15 permit 10.0.0.0/8 ge 24 le 16
     no ip prefix-list NONE
     access-list A seq 5 permit 10.0.0.0/8
     access-list A remark office
+    access-list A seq 0 permit any
     no access-list NONE
     bgp community-list standard C permit 1:1
     bgp community-list expanded C permit .*

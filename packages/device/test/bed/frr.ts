@@ -1,4 +1,4 @@
-import { execFile, spawn, spawnSync } from 'node:child_process'
+import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { chmodSync, existsSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
@@ -9,16 +9,18 @@ import { freePort } from '../../../../test/helpers/port.ts'
 import { testFolder } from './folder.ts'
 
 const PROGRAMS = '/usr/lib/frr'
+/** Since version 9, mgmtd holds the configuration of staticd and some other daemons. */
+const HAS_MGMTD = existsSync(join(PROGRAMS, 'mgmtd'))
 /** FRRouting's own tool for comparing configurations. FRR_RELOAD overrides its path. */
 const RELOAD_SCRIPT = process.env.FRR_RELOAD ?? join(PROGRAMS, 'frr-reload.py')
 /** FRRouting runs as its own user, so only root can start it. Root in a container may lack the capabilities. */
 export const HAS_FRR: boolean =
   existsSync(join(PROGRAMS, 'staticd')) &&
   process.getuid?.() === 0 &&
-  spawnSync('unshare', ['--net', 'true']).status === 0
+  spawnSync('unshare', ['--mount', '--net', 'true']).status === 0
 export const HAS_FRR_RELOAD: boolean = HAS_FRR && existsSync(RELOAD_SCRIPT)
 
-export type Daemon = 'staticd' | 'bgpd' | 'ospfd'
+export type Daemon = 'staticd' | 'bgpd'
 
 export interface Router {
   readonly port: number
@@ -29,24 +31,22 @@ export interface Router {
   stop(): Promise<void>
 }
 
+export interface IsolatedRouter extends Pick<Router, 'folder' | 'stop'> {
+  readonly url: string
+}
+
 /**
  * Starts one FRRouting daemon, by default staticd. Without `zebra`, it changes no routes on the machine, and
- * bgpd does not listen for neighbours. Daemons that are started in the same folder share a `vtysh`.
+ * bgpd does not listen for neighbours. With mgmtd, staticd cannot be configured over telnet.
  */
-export async function startRouter(
-  daemon: Daemon = 'staticd',
-  { path, remove } = testFolder(),
-): Promise<Router> {
+export async function startRouter(daemon: Daemon = 'staticd'): Promise<Router> {
+  const { path, remove } = testFolder()
   const at = (name: string) => join(path, name)
   chmodSync(path, 0o777)
-  writeFileSync(at('conf'), 'hostname sw1\npassword zebra\nenable password zebrapw\n', { mode: 0o644 })
   const port = await freePort('tcp')
-  const files = ['-f', at('conf'), '-i', at(`${daemon}.pid`), '--vty_socket', path, '-z', at('zserv.api')]
-  const args = ['-u', 'frr', '-g', 'frr', '-A', '127.0.0.1', '-P', String(port), ...files]
-  const own = daemon === 'bgpd' ? ['-Z', '-p', '0'] : []
-  const router = spawn(join(PROGRAMS, daemon), [...args, ...own], { stdio: 'ignore' })
-  while (!(await isListening(port)))
-    if (router.exitCode !== null) throw new Error(`${daemon} has ended with status ${router.exitCode}`)
+  const start = 'hostname sw1\npassword zebra\nenable password zebrapw\n'
+  writeFileSync(at(`${daemon}.conf`), start, { mode: 0o644 })
+  const stop = await startDaemons(path, [daemon], port)
   return {
     port,
     folder: path,
@@ -66,9 +66,7 @@ export async function startRouter(
       return stdout.trim()
     },
     stop: async () => {
-      const ended = once(router, 'exit')
-      router.kill()
-      await ended
+      await stop()
       remove()
     },
   }
@@ -76,36 +74,64 @@ export async function startRouter(
 
 /**
  * Starts daemons in network namespaces of their own, from which they reach no neighbour. Resolves to
- * the URL of their `vtysh`.
+ * a router that is reached through `vtysh`.
  */
-export async function startIsolatedRouter(
-  names: readonly string[],
-): Promise<{ url: string; stop(): Promise<void> }> {
+export async function startIsolatedRouter(names: readonly string[]): Promise<IsolatedRouter> {
   const { path, remove } = testFolder()
   const at = (name: string) => join(path, name)
   chmodSync(path, 0o777)
-  for (const name of ['conf', 'vtysh.conf']) writeFileSync(at(name), '', { mode: 0o644 })
+  const daemons = HAS_MGMTD ? ['mgmtd', ...names] : names
+  for (const file of [...daemons, 'vtysh'].map((name) => at(`${name}.conf`))) {
+    writeFileSync(file, '')
+    // A save links the old file, which only its writers may do
+    chmodSync(file, 0o666)
+  }
+
   const shell = `#!/bin/sh\nHOME='${path}' VTYSH_PAGER=cat exec vtysh --vty_socket '${path}' --config_dir '${path}'\n`
   writeFileSync(at('shell'), shell, { mode: 0o755 })
-  const daemons = names.map((name) => {
-    const files = ['-f', at('conf'), '-i', at(`${name}.pid`), '--vty_socket', path, '-z', at('zserv.api')]
-    const own = name === 'bgpd' ? ['-Z', '-p', '0'] : []
-    const command = [join(PROGRAMS, name), '-u', 'frr', '-g', 'frr', '-P', '0', ...files, ...own]
-    const child = spawn('unshare', ['--net', ...command], { stdio: 'ignore' })
-    return { name, child, ended: once(child, 'exit') }
-  })
+  const stop = await startDaemons(path, daemons)
+  return { url: `local://${at('shell')}`, folder: path, stop: () => stop().then(remove) }
+}
+
+/**
+ * Starts daemons one by one, and resolves to a function that ends them.
+ *
+ * @param port the port for telnet. With 0, the daemons have no network
+ */
+async function startDaemons(
+  folder: string,
+  names: readonly string[],
+  port = 0,
+): Promise<() => Promise<void>> {
+  const started: { child: ChildProcess; ended: Promise<unknown> }[] = []
   const stop = async (): Promise<void> => {
-    for (const { child } of daemons) child.kill('SIGKILL')
-    await Promise.all(daemons.map(({ ended }) => ended))
-    remove()
+    for (const { child } of started) child.kill('SIGKILL')
+    await Promise.all(started.map(({ ended }) => ended))
   }
-  for (const { name, child } of daemons)
-    while (!(await isListening(at(`${name}.vty`))))
+
+  for (const name of names) {
+    const child = spawnDaemon(folder, name, port)
+    started.push({ child, ended: once(child, 'exit') })
+    while (!(await isListening(port || join(folder, `${name}.vty`))))
       if (child.exitCode !== null) {
         await stop()
         throw new Error(`${name} has ended with status ${child.exitCode}`)
       }
-  return { url: `local://${at('shell')}`, stop }
+  }
+  return stop
+}
+
+function spawnDaemon(folder: string, name: string, port: number): ChildProcess {
+  const at = (file: string) => join(folder, file)
+  const files = ['-i', at(`${name}.pid`), '--vty_socket', folder, '-z', at('zserv.api')]
+  const own = name === 'bgpd' ? ['-Z', '-p', '0'] : []
+  const args = ['-u', 'frr', '-g', 'frr', '-A', '127.0.0.1', '-P', String(port), ...files, ...own]
+  // mgmtd's configuration and sockets have fixed paths
+  const script = 'mount --bind "$0" /etc/frr && mount -t tmpfs tmpfs /run && ln -s "$0" /run/frr && exec "$@"'
+  const namespaces = port === 0 ? ['--mount', '--net'] : ['--mount']
+  return spawn('unshare', [...namespaces, 'sh', '-c', script, folder, join(PROGRAMS, name), ...args], {
+    stdio: 'ignore',
+  })
 }
 
 async function isListening(address: number | string): Promise<boolean> {

@@ -1,41 +1,33 @@
 import { deepEqual, ok, rejects } from 'node:assert/strict'
 import { execFile } from 'node:child_process'
-import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { device, secret } from '../../src/index.ts'
-import { testFolder } from '../bed/folder.ts'
-import { HAS_FRR, type Router, startRouter } from '../bed/frr.ts'
+import { HAS_FRR, type IsolatedRouter, type Router, startIsolatedRouter, startRouter } from '../bed/frr.ts'
 import { FRR_LINES } from '../bed/frr-lines.ts'
 import { hasProgram } from '../bed/programs.ts'
 import { captureWarnings } from '../bed/warnings.ts'
 
-const VTYSH = '/usr/bin/vtysh'
-
 describeWith('frr and script', HAS_FRR && hasProgram('script'), 'configure() on FRRouting', function () {
   this.timeout(600_000)
   // Two routers get the same lines: one from the package, and one from vtysh
-  const [own, oracle] = [testFolder(), testFolder()]
-  const routers: Router[] = []
-  const argumentsFor = ({ path }: typeof own) => ['--vty_socket', path, '--config_dir', path]
+  let own: IsolatedRouter
+  let oracle: IsolatedRouter
+  const routers: Pick<Router, 'stop'>[] = []
   before(async () => {
-    for (const { path } of [own, oracle]) {
-      writeFileSync(join(path, 'vtysh.conf'), '')
-      for (const daemon of ['staticd', 'bgpd', 'ospfd'] as const)
-        routers.push(await startRouter(daemon, { path, remove: () => {} }))
-    }
+    const daemons = ['staticd', 'bgpd', 'ospfd']
+    own = await startIsolatedRouter(daemons)
+    routers.push(own)
+    oracle = await startIsolatedRouter(daemons)
+    routers.push(oracle)
   })
-  after(async () => {
-    await Promise.all(routers.map((each) => each.stop()))
-    own.remove()
-    oracle.remove()
-  })
+  after(() => Promise.all(routers.map((each) => each.stop())))
 
   const isAccepted = (lines: readonly string[]) =>
     new Promise<boolean>((resolve) => {
       const commands = ['configure terminal', ...lines].flatMap((line) => ['-c', line])
       const options = { env: { ...process.env, VTYSH_HISTFILE: '/dev/null' } }
-      execFile(VTYSH, [...argumentsFor(oracle), ...commands], options, (error) => resolve(error === null))
+      const folders = ['--vty_socket', oracle.folder, '--config_dir', oracle.folder]
+      execFile('vtysh', [...folders, ...commands], options, (error) => resolve(error === null))
     })
 
   it('rejects an overlong line, and marks a line with non-ASCII text as unclear', async () => {
@@ -55,10 +47,7 @@ describeWith('frr and script', HAS_FRR && hasProgram('script'), 'configure() on 
   })
 
   it('never reports ok for a line that vtysh rejects, or a refusal for a line that vtysh accepts', async () => {
-    await using host = device({
-      url: `local:///usr/bin/env VTYSH_HISTFILE=/dev/null ${VTYSH} ${argumentsFor(own).join(' ')}`,
-      driver: 'frr',
-    })
+    await using host = device({ url: own.url, driver: 'frr' })
     const wrong: string[] = []
     const counts = { accepted: 0, rejected: 0 }
     await captureWarnings(async () => {

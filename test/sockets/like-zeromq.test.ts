@@ -21,6 +21,7 @@ import {
 import { hasLongTopicBug } from '../../src/raw/io/libzmq-build.ts'
 import { runCode } from '../helpers/child.ts'
 import { isPatched } from '../helpers/patched.ts'
+import { itIf } from '../helpers/skip.ts'
 
 /** Gives libzmq's threads time, within one event loop iteration. */
 function block(): void {
@@ -60,11 +61,16 @@ describe('compatibility with zeromq.js', () => {
       assert.match(endpoint, /^tcp:\/\/127\.0\.0\.1:\d+$/)
       await socket.unbind(endpoint)
       const named = endpoint.replace('127.0.0.1', 'localhost')
+      if (!isPatched)
+        return assert.throws(() => socket.bindSync(named), {
+          code: 'ENODEV',
+          message: /only the asynchronous bind/,
+        })
       assert.equal(socket.bindSync(named), endpoint)
       await socket.unbind(named)
     })
 
-    it('can be bound by the namespaces', () => {
+    itIf('the patched libzmq', isPatched)('can be bound by the namespaces', () => {
       using context = zctx.new()
       using socket = zsock.new(zmq.PULL)
       assert.ok(zsock.bind(socket, 'tcp://localhost:*') > 0)

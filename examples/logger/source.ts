@@ -30,7 +30,4 @@ async function run(source: string): Promise<void> {
     await socket.send([source, number, `something has happened at ${new Date().toISOString()}`])
     if (pause !== '0') await setTimeout(Number(pause))
   }
-  // Wait until the logger has read every line. With the default linger, process exit would stop waiting for a
-  // slow logger after 10 s
-  if (!shutdown.signal.aborted) socket.linger = -1
 }

@@ -129,6 +129,7 @@ typedef struct handler_s {
 static SRWLOCK s_lock = SRWLOCK_INIT;   //  Protects the two variables below
 static handler_t *s_handlers;           //  Newest first
 static uintptr_t s_next_exit;           //  ExitProcess, or another library's hook for it
+static bool s_must_fail;                //  Only the exiting thread uses it
 
 static void WINAPI
 s_exit_process (UINT code)
@@ -139,7 +140,7 @@ s_exit_process (UINT code)
     ReleaseSRWLockExclusive (&s_lock);
     for (; each; each = each->next)
         each->function ();
-    ((void (WINAPI *) (UINT)) s_next_exit) (code);
+    ((void (WINAPI *) (UINT)) s_next_exit) (code == 0 && s_must_fail? 1: code);
 }
 
 bool
@@ -156,6 +157,18 @@ system_at_exit (void (*function) (void))
         s_next_exit = imports_replace_in_program ((replacement_t) { "ExitProcess", (uintptr_t) s_exit_process });
     ReleaseSRWLockExclusive (&s_lock);
     return true;
+}
+
+bool
+system_at_last_exit (void (*function) (void))
+{
+    return system_at_exit (function);
+}
+
+void
+system_fail_exit (void)
+{
+    s_must_fail = true;
 }
 
 #endif

@@ -16,7 +16,7 @@ export interface ExchangeOptions extends EndpointOptions, InputOptions, Transfer
   quiet?: boolean | undefined
 }
 
-/** Sends the input, and resolves once the last message has been handed to the operating system. */
+/** Sends the input, and resolves once the last message has been delivered. */
 export async function send(
   type: TypeName,
   endpoints: readonly string[],

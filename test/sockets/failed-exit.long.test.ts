@@ -7,10 +7,11 @@ import { Pull } from '../../src/index.ts'
 import { type Outcome, program, runCode } from '../helpers/child.ts'
 import { describeWith } from '../helpers/describe-with.ts'
 import { isLinux } from '../helpers/linux.ts'
+import { ABSENT_PEER_LINE, LOSS_CODE } from '../helpers/losses.ts'
+import { isPatched } from '../helpers/patched.ts'
 import { freePort } from '../helpers/port.ts'
 import { itConcurrently } from '../helpers/together.ts'
 
-const DISCARD_WARNING = /^czmq: queued messages were discarded, because no peer took them[^\n]*\n$/
 /** Longer than the 5 s for which a failed exit waits for an absent peer. It starts at the first warning. */
 const LATE_PEER_DELAY_MS = 6000
 const hasSignals = process.platform !== 'win32'
@@ -62,7 +63,7 @@ async function withLatePeer(code: (address: string) => string): Promise<Outcome 
 const discards = (code: string, expected: number) => async (): Promise<void> => {
   const outcome = await run(code, (child) => child.kill('SIGTERM'))
   assert.equal(outcome.code, expected)
-  assert.match(outcome.stderr, DISCARD_WARNING)
+  assert.match(outcome.stderr, ABSENT_PEER_LINE)
 }
 
 describe('process exit after a failure or a signal', function () {
@@ -76,16 +77,26 @@ describe('process exit after a failure or a signal', function () {
     ...(hasSignals && {
       'discards messages after exit(0) in a signal listener': discards(
         `queue(); process.on('SIGTERM', () => process.exit(0)); awaitSignal()`,
-        0,
+        LOSS_CODE,
       ),
       'discards messages after a once listener has let the program end': discards(
         `queue(); process.once('SIGTERM', () => setTimeout(() => clearInterval(timer), 10)); const timer = awaitSignal()`,
-        0,
+        LOSS_CODE,
       ),
       'discards messages after a delayed exit(0)': discards(
         `queue(); process.on('SIGTERM', () => setTimeout(() => process.exit(0), 10)); awaitSignal()`,
-        0,
+        LOSS_CODE,
       ),
+    }),
+
+    ...(hasSignals && {
+      'fails after a signal, even if another socket has a long linger': async () => {
+        const { code } = await run(
+          `queue(); new Push({ linger: -1 }).close(); process.on('SIGTERM', () => process.exit(0)); awaitSignal()`,
+          (child) => child.kill('SIGTERM'),
+        )
+        assert.equal(code, LOSS_CODE)
+      },
     }),
 
     'discards messages in a cluster worker that has lost its primary': async () => {
@@ -101,7 +112,7 @@ describe('process exit after a failure or a signal', function () {
         undefined,
         { WORKER: worker },
       )
-      assert.match(stderr, DISCARD_WARNING)
+      assert.match(stderr, ABSENT_PEER_LINE)
     },
     'discards messages after --test-force-exit': async () => {
       const { code, stderr } = await runCode(
@@ -109,7 +120,7 @@ describe('process exit after a failure or a signal', function () {
         { execArgv: ['--test-force-exit'], deadline: 220_000 },
       )
       assert.equal(code, 0)
-      assert.match(stderr, DISCARD_WARNING)
+      assert.match(stderr, ABSENT_PEER_LINE)
     },
 
     'prints an uncaught error once, before any wait': async () => {
@@ -133,7 +144,7 @@ describe('process exit after a failure or a signal', function () {
         (address) => `queue({ linger: -1 }, ${address}); queue(); process.exit(2)`,
       )
       assert.deepEqual([code, received], [2, 'last'])
-      assert.match(stderr, /default linger were discarded/)
+      assert.match(stderr, isPatched ? /no peer took them/ : /default linger were discarded/)
     },
 
     'does not treat a handled error as a failure': async () => {

@@ -49,6 +49,8 @@ describe('zproxy, as in the self-test of CZMQ 4:', () => {
     using faucet = zsock.new(zmq.PUSH)
     using sink = zsock.new(zmq.PULL)
     using poller = zpoller.new(sink)
+    // A rejected client would otherwise fail the process
+    zsock.setLinger(faucet, 0)
     setUpFaucet(faucet)
     setUpSink(sink)
     zsock.setSndtimeo(faucet, expected ? DEADLINE_MS : REJECTION_WAIT_MS)

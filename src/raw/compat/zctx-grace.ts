@@ -7,10 +7,12 @@
 import { writeToStderr } from '../../common/stderr.ts'
 import { monotonicTime, setTimeout } from '../../common/timers.ts'
 import { addon } from '../library/addon.ts'
+import { areLossesCounted } from '../threads/exit-wait.ts'
 import type { Wait } from '../threads/zap-finish.ts'
 import type { Pointer } from '../types.ts'
 
 const GRACE_PERIOD_MS = 5000
+/** For a libzmq that cannot report at exit whether messages were left. */
 const LOSS_MESSAGE =
   'czmq: stopped waiting for a closed context, so that signals can be handled. Any messages that it still has at exit are lost.\n'
 
@@ -23,11 +25,11 @@ export function getRemainingGrace(start: number): number {
   return Math.max(0, Math.ceil(end - monotonicTime()))
 }
 
-/** Waits for a terminating context until the grace period is over, and reports if the context has not ended. */
+/** Waits for a terminating context until the grace period is over. */
 export function finishWithinGrace(context: Pointer, hasEnded: Wait, start: number): void {
   // The authenticator has ended by now, so a server that is still connecting could give its messages to any peer
   if (addon()?.awaitServers(context, 0) === false) setDeadline(0)
-  if (!hasEnded(getRemainingGrace(start))) writeToStderr(LOSS_MESSAGE)
+  if (!hasEnded(getRemainingGrace(start)) && !areLossesCounted()) writeToStderr(LOSS_MESSAGE)
 }
 
 function setDeadline(time: number): number {

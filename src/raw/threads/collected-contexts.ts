@@ -3,10 +3,9 @@
 // Such a context has lost its authenticator, so a server that connects could give its messages to any peer. If the
 // program has such a server, exit therefore does not wait for these contexts.
 
-import { writeToStderr } from '../../common/stderr.ts'
 import type { Pointer } from '../types.ts'
 import { startTerminating, startTerminatingAtOnce } from './context-end.ts'
-import { hasConnectingServer, waitForCollected } from './exit-wait.ts'
+import { areLossesCounted, hasConnectingServer, printDiscarded, waitForCollected } from './exit-wait.ts'
 
 /** A context that a native thread is terminating. */
 interface CollectedContext {
@@ -18,8 +17,6 @@ interface CollectedContext {
 
 /** The time in milliseconds in which a context without messages ends. It is below libzmq's reconnect interval. */
 const CLOSING_TIME_MS = 50
-const DISCARDED_MESSAGE =
-  'czmq: queued messages were discarded, because no peer took them. Their context was garbage-collected, so exit could not wait. Close the context, or keep it in use until exit.\n'
 
 const contexts: CollectedContext[] = []
 
@@ -37,10 +34,11 @@ export function terminateCollected(context: Pointer, linger: number): boolean {
   return hasEnded !== null
 }
 
-/** Waits at exit for the contexts that still have messages, or reports once that these are discarded. */
+/** Waits at exit for the contexts that still have messages. */
 export function waitForCollectedContexts(): void {
   // The longest linger comes first, so when one wait has given up, the remaining limits have passed, too
   const longestFirst = contexts.splice(0).sort((one, other) => other.linger - one.linger)
   if (!hasConnectingServer()) longestFirst.every(({ hasEnded, linger }) => waitForCollected(hasEnded, linger))
-  else if (longestFirst.some(({ hasEnded }) => !hasEnded(CLOSING_TIME_MS))) writeToStderr(DISCARDED_MESSAGE)
+  else if (longestFirst.some(({ hasEnded }) => !hasEnded(CLOSING_TIME_MS)) && !areLossesCounted())
+    printDiscarded()
 }

@@ -2,7 +2,6 @@
 
 import { getEnvironmentData, isMainThread, setEnvironmentData } from 'node:worker_threads'
 import { SharedMemory } from '../../common/shared-memory.ts'
-import { writeToStderr } from '../../common/stderr.ts'
 import { monotonicTime } from '../../common/timers.ts'
 import { native } from '../binding/native.ts'
 import { isPatched } from '../io/libzmq-build.ts'
@@ -10,7 +9,7 @@ import { addon } from '../library/addon.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
 import { LINGER_MODES, type Linger } from './default-linger.ts'
-import { DISCARDED_MESSAGE, waitAtExit } from './exit-wait.ts'
+import { printDiscarded, waitAtExit } from './exit-wait.ts'
 
 /** Monotonic times in milliseconds, in memory that a context shares with its shadows and its threads. */
 export type LingerEnds = Float64Array
@@ -31,7 +30,6 @@ const TIMER_ERROR_MS = 5
 
 let globalEnds: LingerEnds | undefined
 let hasDiscarded: (() => number) | undefined
-let hasReported = false
 
 export function createLingerEnds(): LingerEnds {
   return new Float64Array(new SharedMemory(2 * Float64Array.BYTES_PER_ELEMENT))
@@ -81,12 +79,8 @@ export function extendLinger(linger: number, ends: LingerEnds): number {
 /** Reports discarded messages, once. Call it after a wait for a context that began at the time `start`. */
 export function reportDiscarded(ends: LingerEnds, start: number): void {
   const end = ends[LAST_DEFAULT_END] ?? 0
-  if (hasReported || end === 0) return
-  hasReported = isPatched() ? hasUnreportedLoss() : hasWaitedUntil(end, start)
-  if (!hasReported) return
-  const found = addon()
-  if (found) found.reportDiscarded()
-  else writeToStderr(DISCARDED_MESSAGE)
+  if (end === 0) return
+  if (isPatched() ? hasUnreportedLoss() : hasWaitedUntil(end, start)) printDiscarded()
 }
 
 /** The addon reports a loss as soon as it happens. */

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { C, type Handle, zctx, zsocket, zstr } from '../../../src/index.ts'
 import { type Outcome, runChild, runCode } from '../../helpers/child.ts'
 import { situations } from '../../helpers/children/exit-situations.ts'
+import { ABSENT_PEER_LINE } from '../../helpers/losses.ts'
 import { hasSignals } from '../../helpers/system.ts'
 
 type Zsocket = Handle<'zsocket'>
@@ -33,9 +34,20 @@ const endings: Ending[] = [
   ]),
 ]
 
+/** The situation in which a message is left for an absent peer. */
+const LOSING_SITUATION = 'blocked in zctx.destroy'
+
+/** Returns the ending for a process whose worker is stopped in a situation. */
+function withStoppedWorker(ending: Ending, situation: string): Ending {
+  if (situation !== LOSING_SITUATION) return ending
+  const { code, stderr } = ending.expected
+  const lines = new RegExp(stderr.source.slice(0, -1) + ABSENT_PEER_LINE.source.slice(1))
+  return { ...ending, expected: { ...ending.expected, code: code || 1, stderr: lines } }
+}
+
 /** Returns the ending for a blocking call that returns, so that the listener can run. */
 function interrupted(ending: Ending, situation: string): Ending {
-  const stderr = situation === 'blocked in zctx.destroy' ? /^czmq: stopped waiting .*\n$/ : /^$/
+  const stderr = situation === LOSING_SITUATION ? ABSENT_PEER_LINE : /^$/
   return { ...ending, expected: { ...ending.expected, stdout: 'ready\nreturned\nlistener\n', stderr } }
 }
 
@@ -96,7 +108,7 @@ describe('a process', function () {
   for (const situation of Object.keys(situations).filter((each) => each.startsWith('blocked'))) {
     it(`exits cleanly with a worker ${situation}`, async () => {
       const cases = ['a worker', 'a terminated worker'].flatMap((place) =>
-        endings.slice(0, 3).map((each) => ({ place, each })),
+        endings.slice(0, 3).map((each) => ({ place, each: withStoppedWorker(each, situation) })),
       )
       await Promise.all(
         cases.map(async ({ place, each }) => assertEnds(await runEnding(situation, place, each), each)),

@@ -7,7 +7,7 @@ import { isWindows } from '../../helpers/system.ts'
 const STATUS_CONTROL_C_EXIT = 0xc000013a
 
 /** Runs code with `interrupted(wait)`, which presses Ctrl-C, calls a function that blocks, and waits for the listener. */
-async function withCtrlC(code: string, expectedStderr = /^$/): Promise<string> {
+async function withCtrlC(code: string, expectedStderr = /^$/, expectedCode = 0): Promise<string> {
   const { stdout, stderr, ...rest } = await runCode(
     `
     import { once } from 'node:events'
@@ -26,7 +26,7 @@ async function withCtrlC(code: string, expectedStderr = /^$/): Promise<string> {
     { hasOwnConsole: true },
   )
   assert.match(stderr, expectedStderr)
-  assert.deepEqual(rest, { code: 0, signal: null })
+  assert.deepEqual(rest, { code: expectedCode, signal: null })
   return stdout
 }
 
@@ -68,7 +68,8 @@ if (isWindows)
         `
         import { situations } from '$test/helpers/children/exit-situations.ts'
         for (const name of ${JSON.stringify(names)}) await interrupted(() => situations[name](czmq))`,
-        /^czmq: stopped waiting for a closed context.*\n$/,
+        /^czmq: queued messages were discarded.*\n$/,
+        1,
       )
       assert.equal(stdout, 'ready\nreturned\n'.repeat(names.length))
     })

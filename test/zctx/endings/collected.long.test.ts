@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { absentPeer } from '../../helpers/absent.ts'
 import type { Outcome } from '../../helpers/child.ts'
+import { ABSENT_PEER_LINE, LOSS_CODE } from '../../helpers/losses.ts'
 import { SharedClock } from '../../helpers/shared-clock.ts'
 import type { CollectedPlan } from './collected-program.ts'
 import { LatePeer } from './late-peer.ts'
@@ -87,8 +88,8 @@ describe('exit after a context with queued messages was garbage-collected', () =
     })
 
     it('gives up on messages with the default linger, and reports that once', () => {
-      assert.match(givenUp.stderr, /^czmq: queued messages were discarded.*\n$/)
-      assert.equal(givenUp.code, 0)
+      assert.match(givenUp.stderr, ABSENT_PEER_LINE)
+      assert.equal(givenUp.code, LOSS_CODE)
       assert.ok(waitedNs >= LIMIT_NS, `it has waited ${waitedNs} ns`)
     })
 

@@ -3,9 +3,8 @@ import { curveClient, curveKeyPair, Pull } from '../../../src/index.ts'
 import { absentPeer } from '../../helpers/absent.ts'
 import { type Outcome, runCode } from '../../helpers/child.ts'
 import { itOnLinux } from '../../helpers/linux.ts'
+import { ABSENT_PEER_LINE, LOSS_CODE } from '../../helpers/losses.ts'
 
-const DISCARDED =
-  /^czmq: queued messages were discarded, .* Close the context, or keep it in use until exit\.\n$/
 const [service, ada] = [curveKeyPair(), curveKeyPair()]
 
 /** Each creates `server`, a CURVE server with an authenticator in its own context, and `send`. */
@@ -63,8 +62,8 @@ describe('exit after a context with a server that connects was garbage-collected
     for (const [title, ending] of Object.entries(ENDINGS))
       it(`reports once that the messages of ${name} are discarded, at ${title}`, async () => {
         const { code, stderr } = await run({ job: `${server}; await send()`, ending })
-        assert.match(stderr, DISCARDED)
-        assert.equal(code, 0)
+        assert.match(stderr, ABSENT_PEER_LINE)
+        assert.equal(code, LOSS_CODE)
       })
 
     itOnLinux(`prints nothing if ${name} has sent nothing`, async () => {
@@ -80,8 +79,8 @@ describe('exit after a context with a server that connects was garbage-collected
         other.connect(address)
         await other.send('order')`,
     })
-    assert.match(stderr, DISCARDED)
-    assert.equal(code, 0)
+    assert.match(stderr, ABSENT_PEER_LINE)
+    assert.equal(code, LOSS_CODE)
   })
 
   itOnLinux('prints nothing if the messages were delivered', async () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { zmq } from '../../../src/index.ts'
+import { REFUSAL_LINE } from '../../helpers/losses.ts'
 import { describePatched } from '../../helpers/patched.ts'
 import { LatePeer } from './late-peer.ts'
 import { MESSAGES } from './messages.ts'
@@ -23,7 +24,6 @@ const ENDINGS: ServersPlan['ending'][] = [
 
 /** Exit prints this line if the peers take more than half a second. */
 const WAITING_LINE = /^czmq: waiting for queued messages.*\n/m
-const LOSS_LINES = /^(czmq: any queued messages were lost.*\n)+$/
 
 function createClient(username: string): Client {
   return { ...zmq.curveKeypair(), username, password: `password of ${username}` }
@@ -61,7 +61,7 @@ describePatched('a server that connects, and whose peer starts after the end has
       const { outcome } = await startUntilEnd('servers-program.ts', wholePlan)
       for (const { peer } of pairs) peer.bind()
       const { code, stderr } = await outcome
-      assert.equal(code, 0, stderr)
+      assert.equal(code, expected.length > 0 ? 0 : 1, stderr)
       for (const { name, peer } of pairs)
         assert.deepEqual({ [name]: await peer.takeMessages() }, { [name]: expected })
       return stderr.replace(WAITING_LINE, '')
@@ -76,14 +76,14 @@ describePatched('a server that connects, and whose peer starts after the end has
     })
 
     it(`sends nothing to a denied peer and reports the loss, after ${ending}`, async () => {
-      assert.match(await assertReceives(createClient('eve'), [], { ending, hasHandler: false }), LOSS_LINES)
+      assert.match(await assertReceives(createClient('eve'), [], { ending, hasHandler: false }), REFUSAL_LINE)
     })
   }
 
   it('sends nothing to a peer that needs a handler and reports the loss, after context.close()', async () => {
     assert.match(
       await assertReceives(allowed, [], { ending: 'context.close()', hasHandler: true }),
-      LOSS_LINES,
+      REFUSAL_LINE,
     )
   })
 })

@@ -3,11 +3,13 @@ import { curveKeyPair } from '../../../src/index.ts'
 import { absentPeer } from '../../helpers/absent.ts'
 import { type Outcome, type RunOptions, runCode } from '../../helpers/child.ts'
 import { describeOnLinux } from '../../helpers/linux.ts'
+import { ABSENT_PEER_LINE, LOSS_CODE, REFUSAL_LINE } from '../../helpers/losses.ts'
+import { isPatched } from '../../helpers/patched.ts'
 import { LatePeer } from './late-peer.ts'
 import { MESSAGES } from './messages.ts'
 
 const GRACE_PERIOD_MS = 5000
-const STOPPED = /^(czmq: stopped waiting for a closed context.*\n)+$/
+const STOPPED = isPatched ? ABSENT_PEER_LINE : /^(czmq: stopped waiting for a closed context.*\n)+$/
 const [service, ada, eve] = [curveKeyPair(), curveKeyPair(), curveKeyPair()]
 const SERVER = { curveServer: true, curveSecretKey: service.secretKey }
 const CLIENT = clientOptionsOf(ada)
@@ -67,7 +69,7 @@ describeOnLinux('a context that is closed in the listener of a signal', () => {
     it(`reports that it gives up on the absent peer of ${name}, even with a linger of -1`, async () => {
       const { code, stderr } = await run({ senders: [{ ...sender, linger: -1 }] })
       assert.match(stderr, STOPPED)
-      assert.equal(code, 0)
+      assert.equal(code, LOSS_CODE)
     })
   }
 
@@ -86,8 +88,8 @@ describeOnLinux('a context that is closed in the listener of a signal', () => {
   it('keeps its authenticator, so a refused peer gets nothing', async () => {
     using peer = await LatePeer.create(clientOptionsOf(eve))
     const { code, stderr } = await run({ senders: [SERVER], peer })
-    assert.match(stderr, /^czmq: any queued messages were lost/m)
-    assert.equal(code, 0)
+    assert.match(stderr, REFUSAL_LINE)
+    assert.equal(code, LOSS_CODE)
     assert.deepEqual(await peer.takeMessages(), [])
   })
 
@@ -95,14 +97,14 @@ describeOnLinux('a context that is closed in the listener of a signal', () => {
     const listener = 'senders[0].authenticator.close(); closeAll()'
     const { code, stdout, stderr } = await run({ senders: [SERVER, CLIENT], listener })
     assert.match(stderr, STOPPED)
-    assert.equal(code, 0)
+    assert.equal(code, LOSS_CODE)
     assert.ok(Number(stdout) < GRACE_PERIOD_MS, stdout)
   })
 
   it('shares its grace period with the other contexts that the listener closes', async () => {
     const { code, stdout, stderr } = await run({ senders: [CLIENT, CLIENT, CLIENT] })
     assert.match(stderr, STOPPED)
-    assert.equal(code, 0)
+    assert.equal(code, LOSS_CODE)
     assert.ok(Number(stdout) < 3 * GRACE_PERIOD_MS, stdout)
   })
 
@@ -111,7 +113,7 @@ describeOnLinux('a context that is closed in the listener of a signal', () => {
       if (senders.length > 0) return setTimeout(() => process.kill(process.pid), 1)`
     const { code, stdout, stderr } = await run({ senders: [CLIENT, CLIENT], listener })
     assert.match(stderr, STOPPED)
-    assert.equal(code, 0)
+    assert.equal(code, LOSS_CODE)
     assert.ok(Number(stdout) > GRACE_PERIOD_MS / 2, stdout)
   })
 })

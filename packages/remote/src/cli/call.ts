@@ -9,7 +9,7 @@ import { isStream, toPlainJson } from '../http/plain-json.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import { itemsOf } from '../interface/json-schema.ts'
 import { type Parameter, parametersOf } from '../interface/parameters.ts'
-import { isAmbiguous, parseTextValue, parseTextValues } from '../interface/text-value.ts'
+import { chooseTextSchema, isAmbiguous, parseTextValue, parseTextValues } from '../interface/text-value.ts'
 import type { PyroClient } from '../pyro/client.ts'
 import { DAEMON, type DaemonApi } from '../services/about.ts'
 import { isPyroUri } from '../transport/uri.ts'
@@ -124,7 +124,8 @@ async function parseArguments(
     byName.set(key, [...(byName.get(key) ?? []), text])
   }
   const entries = [...byName].map(async ([key, values]): Promise<[string, unknown]> => {
-    return [key, await parseNamedArgument(values, streams, parameters.find(({ name }) => name === key)?.type)]
+    const type = chooseTextSchema(key, parameters.find(({ name }) => name === key)?.type)
+    return [key, await parseNamedArgument(values, streams, type)]
   })
   return Object.fromEntries(await Promise.all(entries))
 }
@@ -146,7 +147,9 @@ function noteNamedArgument(
 
 function typeAt(parameters: readonly Parameter[], index: number): unknown {
   const last = parameters.at(-1)
-  return last?.rest && index >= parameters.length - 1 ? itemsOf(last.type) : parameters[index]?.type
+  if (last?.rest && index >= parameters.length - 1) return itemsOf(last.type)
+  const parameter = parameters[index]
+  return parameter && chooseTextSchema(parameter.name, parameter.type)
 }
 
 /**

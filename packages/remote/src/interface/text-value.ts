@@ -1,5 +1,13 @@
 import { isStringSchema, itemsOf, resolveReferences, typesOf } from './json-schema.ts'
 
+const PASSWORD_NAME = /(pass(word|phrase|wd)|pwd|secret|credentials)$/i
+const ANY_BUT_NUMBER = { type: ['string', 'boolean', 'null', 'array', 'object'] }
+
+/** Returns the schema by which a parameter's text is parsed. A password without a schema is never a number. */
+export function chooseTextSchema(name: string, schema: object = {}): object {
+  return PASSWORD_NAME.test(name) && Object.keys(schema).length === 0 ? ANY_BUT_NUMBER : schema
+}
+
 /**
  * Parses a string from a query, a form or a command line as JSON, or returns it unchanged if it is not JSON.
  * Strings that would change as numbers, such as `12E3`, `1.10` or a very long integer, may be ids, and stay

@@ -2,6 +2,7 @@
 // them at the peer.
 
 import { decodeCallError } from '../protocol/error-codec.ts'
+import { copyArguments } from '../session/argument-copy.ts'
 import { releaseReceived } from '../session/references/received-references.ts'
 import { sendBatch } from '../session/traced-calls.ts'
 import { createRecorder, getBinding, onewayBindings } from './proxy.ts'
@@ -103,7 +104,7 @@ async function recordAndSend(
   const placeholders: Placeholder[] = []
   const list = record(
     createRecorder(route, (method, args) => {
-      const placeholder = { [CALL_INDEX]: calls.push({ method, args }) - 1 }
+      const placeholder = { [CALL_INDEX]: calls.push({ method, args: copyArguments(args) }) - 1 }
       placeholders.push(placeholder)
       return placeholder
     }),

@@ -249,7 +249,7 @@ describe('a located proxy with a session', () => {
     assert.equal(await (await com.locate<Basket>('com.foo.basket')).size(), 0)
   })
 
-  it('a one-way call is dropped if its session is lost and it has waited for a successor', async () => {
+  it('a one-way call that has waited for a successor runs in a new session, and the next two-way call fails', async () => {
     class Basket {
       count = 0
       add(): number {
@@ -272,7 +272,8 @@ describe('a located proxy with a session', () => {
     // After two more lookups, the call's own lookup has found no service
     for (const _ of [1, 2]) await com.lookup('com.foo.basket')
     await provide(await start({ nameserver }))
-    assert.match(String(await warned), /may not have arrived: "SessionExpired/)
-    assert.equal(await basket.add(), 1)
+    assert.match(String(await warned), /A call is made in a new session/)
+    await assert.rejects(async () => basket.add(), { name: 'SessionExpired' })
+    assert.equal(await basket.add(), 2)
   })
 })

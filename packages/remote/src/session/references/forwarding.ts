@@ -3,6 +3,7 @@ import type { Arguments } from '../../interface/invoke.ts'
 import { splitKey } from '../../transport/curve.ts'
 import { canReach, type NetworkScope } from '../../transport/network-scope.ts'
 import { getUriAddresses, isPyroUri } from '../../transport/uri.ts'
+import { markPrivate } from '../argument-copy.ts'
 import type { CallOptions, Route } from '../route.ts'
 import { sendCall, sendIntrospect } from '../traced-calls.ts'
 
@@ -34,7 +35,7 @@ export function forwardCall(
   // Do not forward `introspect` as an ordinary call. The route decides how to introspect, because a Pyro
   // object can have its own method of this name
   if (method === 'introspect') return sendIntrospect(binding.route, forwardOptions)
-  return sendCall(binding.route, method, args, forwardOptions).result
+  return sendCall(binding.route, method, markPrivate(args), forwardOptions).result
 }
 
 /**

@@ -229,14 +229,18 @@ describe('a client', () => {
     const service = await daemon({ certificate })
     const forwarder = also(new Forwarder())
     forwarder.backends = [service.address]
-    service.provide('test.key', {
-      async key() {
-        if (!current().session.has('cut')) forwarder.reset()
-        current().session.set('cut', true)
-        await until(() => forwarder.connections > 1)
-        return current().caller.key
+    service.provide(
+      'test.key',
+      {
+        async key() {
+          if (!current().session.has('cut')) forwarder.reset()
+          current().session.set('cut', true)
+          await until(() => forwarder.connections > 1)
+          return current().caller.key
+        },
       },
-    })
+      { sessions: true },
+    )
     const address = `${await forwarder.start()}#${certificate.publicKey}`
     const proxy = context({ patience: 60_000 }).connect<{ key(): Promise<string> }>(address, 'test.key')
     assert.equal(await proxy.key(), await proxy.key())

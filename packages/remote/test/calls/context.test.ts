@@ -14,21 +14,25 @@ describe('the context of a call', () => {
     const com = context()
     daemon.provide('com.foo.inner', { id: () => current().correlationId, left: () => current().remaining })
     const inner = com.connect<{ id(): string; left(): number }>(daemon.address, 'com.foo.inner')
-    daemon.provide('com.foo.outer', {
-      ids: async () => [current().correlationId, await inner.id()],
-      left: () => inner.left(),
-      note: (_: Buffer) => current().annotations.note,
-      mark: async (mark: string) => {
-        Object.assign(current().reply.annotations, { mark, bytes: Buffer.from(mark) })
-        if (mark === 'fail') throw new RemoteError('no')
-        return 'marked'
+    daemon.provide(
+      'com.foo.outer',
+      {
+        ids: async () => [current().correlationId, await inner.id()],
+        left: () => inner.left(),
+        note: (_: Buffer) => current().annotations.note,
+        mark: async (mark: string) => {
+          Object.assign(current().reply.annotations, { mark, bytes: Buffer.from(mark) })
+          if (mark === 'fail') throw new RemoteError('no')
+          return 'marked'
+        },
+        visits: () => {
+          const { session } = current()
+          session.set('visits', ((session.get('visits') as number | undefined) ?? 0) + 1)
+          return session.get('visits')
+        },
       },
-      visits: () => {
-        const { session } = current()
-        session.set('visits', ((session.get('visits') as number | undefined) ?? 0) + 1)
-        return session.get('visits')
-      },
-    })
+      { sessions: true },
+    )
     const outer = context().connect<{
       ids(): string[]
       left(): number

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
+import { mock } from 'node:test'
 import { Forwarder } from '../../../../test/helpers/forwarder.ts'
 import { portOf } from '../../../../test/helpers/port.ts'
 import { until } from '../../../../test/helpers/until.ts'
@@ -13,6 +14,7 @@ import {
 } from '../../src/index.ts'
 import { freeAddress } from '../helpers/address.ts'
 import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useStoredNotice } from '../helpers/stored-notice.ts'
 import { TRANSPORTS } from '../helpers/transports.ts'
 
 for (const { name: transport, options: sockets } of TRANSPORTS)
@@ -35,7 +37,7 @@ for (const { name: transport, options: sockets } of TRANSPORTS)
           listeners.delete(listener)
         },
       }
-      const daemon = await start({ ...sockets, grace: 0 })
+      const daemon = await start({ ...sockets, grace: 0, linger: 600_000 })
       for (const name of ['com.foo.it', 'org.czmq.it']) daemon.provide(name, service)
       const line = also(new Forwarder(daemon.address))
       const address = await line.start(portOf(await freeAddress()))
@@ -56,6 +58,26 @@ for (const { name: transport, options: sockets } of TRANSPORTS)
       await ping(proxy)
       await ping(proxy)
       assert.ok(signals.every((each) => !each.aborted))
+      gate.resolve('done')
+      assert.equal(await job, 'done')
+    })
+
+    it('waits for as long as a long linger', async () => {
+      const { builtIn, gate, line, proxy, signals } = await connect({
+        linger: 600_000,
+        connectTimeout: 600_000,
+      })
+      const [job, command] = [proxy.work(), assert.rejects(builtIn.work(), ConnectionLost)]
+      await until(() => signals.length === 2)
+
+      // During the outage, limits of about half a minute pass at once
+      const schedule = setTimeout
+      const timers = mock.method(globalThis, 'setTimeout', (run: () => void, delay: number) =>
+        schedule(run, delay > 20_000 && delay < 40_000 ? 0 : delay),
+      )
+      line.cut()
+      await command.finally(() => timers.mock.restore())
+      line.restore()
       gate.resolve('done')
       assert.equal(await job, 'done')
     })
@@ -87,16 +109,24 @@ for (const { name: transport, options: sockets } of TRANSPORTS)
 describe('a proxy whose session is at a crashed service', () => {
   const { also, context, daemon: start } = useFixtures()
 
-  for (const options of [{ sessions: true }, {}])
-    it(`moves without waiting for the lease, and fails a waiting call, with ${JSON.stringify(options)}`, async () => {
+  const report = useStoredNotice()
+
+  for (const [title, sessions] of [
+    ['with sessions', true],
+    ['with values that a daemon of version 0.4 reports', false],
+  ] as const)
+    it(`moves without waiting for the lease, and fails a waiting call, ${title}`, async () => {
       const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
       const begun = deferred()
       const shop = {
-        choose: (): void => void current().session.set('currency', 'EUR'),
+        choose(): void {
+          current().session.set('currency', 'EUR')
+          if (!sessions) report('com.foo.shop')
+        },
         read: (): unknown => current().session.get('currency') ?? 'USD',
         wait: (): Promise<void> => new Promise(() => begun.resolve()),
       }
-      const provide = { ...options, methods: { wait: { idempotent: true } } }
+      const provide = { sessions, methods: { wait: { idempotent: true } } }
       const line = also(new Forwarder())
       const advertise = await line.start(portOf(await freeAddress()))
       const first = await start({ nameserver, advertise, lease: 600_000, grace: 0 })

@@ -36,8 +36,9 @@ describe('a session that several users would share', () => {
       const response = await fetch(`${url}call/${name}/${method}`, { method: 'POST', headers })
       const body = await response.json()
       if (response.ok) return body
-      assert.equal(response.status, 501)
-      return (body as { error: string }).error
+      const { error } = body as { error: string }
+      assert.equal(response.status, error.includes('does not declare sessions') ? 500 : 501)
+      return error
     }
   }
 
@@ -79,12 +80,12 @@ describe('a session that several users would share', () => {
         assert.equal(await call(DESK, 'who'), 'nobody')
       })
 
-      it('is refused for all interfaces of the service once a method has stored a value', async () => {
-        await serve()
+      it('gets no value from an interface without the option, and other requests go on', async () => {
+        await serve({}, { logIn, count: () => current().session.size })
         const call = await connect({})
-        await call(LOGIN, 'logIn')
-        assertRefused(await call(LOGIN, 'who'))
-        assertRefused(await call(DESK, 'who'))
+        assert.match(String(await call(LOGIN, 'logIn')), /^com\.foo\.login .* does not declare sessions/)
+        assert.match(String(await call(DESK, 'who')), /^com\.foo\.desk .* does not declare sessions/)
+        assert.equal(await call(LOGIN, 'count'), 0)
       })
 
       it("is refused for a class until it is provided without instance: 'session'", async () => {

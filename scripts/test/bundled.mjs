@@ -1,5 +1,6 @@
 // Bundles a TypeScript program into one JavaScript file, and caches it until one of its modules changes.
 
+import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -13,9 +14,7 @@ const COMPILER = join(import.meta.dirname, 'compile.mjs')
  * @returns {Promise<string>} the path of the bundle
  */
 export async function bundleProgram(entry) {
-  const key = `${entry} ${readFileStamp(COMPILER)}`
-  const name = join(BUNDLE_FOLDER, createHash('sha256').update(key).digest('hex').slice(0, 16))
-  const [output, list] = [`${name}.mjs`, `${name}.json`]
+  const { name, output, list } = locateBundle(entry)
   if (isUpToDate(output, list)) return output
   mkdirSync(BUNDLE_FOLDER, { recursive: true })
   const { compile } = await import('./compile.mjs')
@@ -25,6 +24,27 @@ export async function bundleProgram(entry) {
   renameSync(`${temporary}.mjs`, output)
   renameSync(`${temporary}.json`, list)
   return output
+}
+
+/**
+ * Like `bundleProgram`, for a module hook. esbuild's plugins are asynchronous, so a child process runs them.
+ *
+ * @param {string} entry
+ */
+export function bundleProgramSync(entry) {
+  const { output, list } = locateBundle(entry)
+  if (isUpToDate(output, list)) return output
+  const code = `import { bundleProgram } from '${import.meta.url}'; await bundleProgram(process.argv[1])`
+  const env = { ...process.env, NODE_OPTIONS: '' }
+  execFileSync(process.execPath, ['--input-type=module', '--eval', code, entry], { env, stdio: 'pipe' })
+  return output
+}
+
+/** @param {string} entry */
+function locateBundle(entry) {
+  const key = `${entry} ${readFileStamp(COMPILER)}`
+  const name = join(BUNDLE_FOLDER, createHash('sha256').update(key).digest('hex').slice(0, 16))
+  return { name, output: `${name}.mjs`, list: `${name}.json` }
 }
 
 /**

@@ -1,6 +1,5 @@
-// Registers loader.mjs in a mocha process after the test files are loaded. They are already compiled, and
-// passing them through the loader's thread would double their loading time. Worker threads do not inherit
-// the loader.
+// Registers loader.mjs in a mocha process after the test files are loaded. They are already compiled.
+// Worker threads do not inherit the loader.
 
 const LOADER = new URL('loader.mjs', import.meta.url).href
 

@@ -3,8 +3,8 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { findProgram, run, SetupError } from '../../setup/machine.mjs'
-import { installWithApt } from '../../setup/package-managers.mjs'
+import { run, SetupError } from '../../setup/machine.mjs'
+import { provideWine } from './unpacked-wine.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {{ status: number | null, signal: string | null, late: boolean, output: string }} Ending */
@@ -26,13 +26,13 @@ import { installWithApt } from '../../setup/package-managers.mjs'
  */
 
 /**
- * Prepares a Wine environment. Installs Wine if it is missing and setup has permission.
+ * Prepares a Wine environment. Downloads Wine if it is missing.
  *
  * @param {Machine} machine
  * @returns {Wine}
  */
 export function startWine(machine) {
-  if (findProgram(machine, 'wine') === null) installWithApt(machine, ['wine', 'wine64'], 'Wine')
+  const { loader, server } = provideWine(machine)
   const prefix = join(machine.project, 'build/windows/wine')
   mkdirSync(prefix, { recursive: true })
   const env = {
@@ -51,14 +51,13 @@ export function startWine(machine) {
   const quiet = /** @type {const} */ ({ env, stdio: 'ignore', timeout: 600_000 })
   // Keep the Wine server running for a minute after each program, so that the next one need not start it
   // again
-  spawnSync('wineserver', ['-p60'], quiet)
-  // Node needs Windows 10, but Debian's Wine defaults to Windows 7
-  if (spawnSync('wine', ['winecfg', '-v', 'win10'], quiet).status !== 0)
+  spawnSync(server, ['-p60'], quiet)
+  if (spawnSync(loader, ['wineboot'], quiet).status !== 0)
     throw new SetupError(`Wine does not start in ${prefix}. Remove that folder, and try again.`)
   return {
     run: (program, args, options) =>
-      spawnInWine(options.cwd ?? machine.project, [program, ...args], env, options),
-    end: () => void run(machine, 'wineserver', ['-k'], { WINEPREFIX: prefix }),
+      spawnInWine(options.cwd ?? machine.project, [loader, program, ...args], env, options),
+    end: () => void run(machine, server, ['-k'], { WINEPREFIX: prefix }),
   }
 }
 
@@ -73,16 +72,16 @@ export function toWindowsPath(path) {
 
 /**
  * @param {string} cwd
- * @param {string[]} args
+ * @param {[string, ...string[]]} command
  * @param {NodeJS.ProcessEnv} env
  * @param {Options} options
  * @returns {Promise<Ending>}
  */
-function spawnInWine(cwd, args, env, { log, deadline, env: more }) {
+function spawnInWine(cwd, [loader, ...args], env, { log, deadline, env: more }) {
   const file = openSync(log, 'w')
   const input = openSync('/dev/null', 'r')
   // Start a new process group, so that the program's children can be killed with it
-  const child = spawn('wine', args, {
+  const child = spawn(loader, args, {
     cwd,
     env: { ...env, ...more },
     stdio: [input, file, file],

@@ -55,7 +55,7 @@ export function isDebugging(): boolean {
 export function captureCreationStack(): string {
   const lines = captureStack().split('\n').slice(1)
   const own = new URL(ownUrl.endsWith('/raw/library/own-file.ts') ? '../..' : '.', ownUrl)
-  const skipped = [own.href, fileURLToPath(own), 'node:internal', '(<anonymous>)']
+  const skipped = [own.href, fileURLToPath(own), '(node:', ' node:', '(<anonymous>)']
   const found = lines.filter((line) => !skipped.some((each) => line.includes(each)))
   return (found.length > 0 ? found : lines.slice(-1))
     .slice(0, STACK_DEPTH)

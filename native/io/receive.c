@@ -18,9 +18,6 @@ enum { MAX_SLAB_FRAME_SIZE = 4096 };
 enum { MAX_TEXT_SIZE = 1 << 28 };
 //  A drain stops after this many bytes of large frames, so that unrequested data stays in libzmq's queue.
 enum { MAX_DRAIN_BYTES = 1 << 20 };
-//  Frames of this size or more are copied: Node 20 rejects such an external buffer, but still frees its
-//  memory.
-static const uint64_t EXTERNAL_SIZE_LIMIT = UINT64_C (1) << 32;
 
 //  Frees a large frame as soon as it has been copied, instead of at the next receive.
 static void
@@ -41,7 +38,7 @@ s_frame_to_buffer (instance_t *instance, napi_value *buffer)
     napi_env env = instance->env;
     size_t size = instance->zmq.msg_size (&instance->message);
     void *data = instance->zmq.msg_data (&instance->message);
-    if (size >= ZERO_COPY_MIN_SIZE && size < EXTERNAL_SIZE_LIMIT && instance->zmq.msg_get (&instance->message, ZMQ_SHARED) == 0)
+    if (size >= ZERO_COPY_MIN_SIZE && instance->zmq.msg_get (&instance->message, ZMQ_SHARED) == 0)
         return receive_pool_create_buffer (instance, buffer);
     napi_status status = napi_create_buffer_copy (env, size, data, NULL, buffer);
     s_free_copied (instance, size);

@@ -9,8 +9,8 @@ export const TSC: string = join(ROOT, 'node_modules/typescript-7/bin/tsc')
 
 /** Options as in a user's tsconfig. Unused declarations are allowed, because the next page may use them. */
 const compilerOptions = {
-  target: 'es2022',
-  lib: ['es2023', 'esnext.disposable'],
+  target: 'es2025',
+  lib: ['esnext'],
   module: 'nodenext',
   types: ['node'],
   strict: true,

@@ -121,12 +121,9 @@ describe('prefetched messages', () => {
     for (let count = 0; count < 3; count++) {
       const [frame] = await pull.receive()
       received.push(String(frame))
-      try {
-        port1.postMessage(frame, [frame?.buffer as ArrayBuffer])
-      } catch (error) {
-        // Newer versions of Node refuse the transfer, and older ones copy the buffer
-        assert.equal((error as Error).name, 'DataCloneError')
-      }
+      assert.throws(() => port1.postMessage(frame, [frame?.buffer as ArrayBuffer]), {
+        name: 'DataCloneError',
+      })
     }
     port1.close()
     port2.close()

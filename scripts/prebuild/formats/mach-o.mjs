@@ -5,7 +5,7 @@ import { SetupError } from '../../setup/machine.mjs'
 import { readMachO } from './mach-o-reader.mjs'
 import { findSignatureProblem } from './mach-o-signature.mjs'
 
-/** The oldest macOS that koffi and Node 22 support. */
+/** The oldest macOS that koffi supports. Node itself needs 13.5. */
 const MIN_MACOS_VERSION = '11.0'
 const SYSTEM_LIBRARY = '/usr/lib/libSystem.B.dylib'
 /**

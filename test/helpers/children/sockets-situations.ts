@@ -2,7 +2,6 @@
  * States of asynchronous sockets at thread exit. Each situation returns the objects that must stay reachable.
  */
 
-import { isMainThread } from 'node:worker_threads'
 import { absentPeer } from '../absent.ts'
 import { temporaryFolder } from '../folder.ts'
 import { freePort } from '../port.ts'
@@ -177,8 +176,7 @@ async function readAll(iterable: AsyncIterable<unknown>): Promise<void> {
 const everythingBusy: Situation = async (library) => {
   const all = await everything(library)
   const { beacon, gossip, other, proxy, pulls, observed, store, loop } = all
-  // Node 20 aborts if a datagram arrives while its worker is being terminated
-  if (isMainThread) beacon.publish('here', { interval: 10 })
+  beacon.publish('here', { interval: 10 })
   other.publish('key', 'value')
   loop.timer(5, 0, () => undefined)
   for (const each of [library.poll(pulls), observed.events, gossip, beacon, store.changes()])

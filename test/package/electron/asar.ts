@@ -1,5 +1,4 @@
-// Writes Electron's archive format. `@electron/asar` needs Node 22, and its older versions have deprecated
-// dependencies.
+// Writes Electron's archive format, which is too simple to need a dependency.
 
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'

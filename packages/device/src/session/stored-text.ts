@@ -1,6 +1,6 @@
 /**
  * Append-only text that is read once, at the end. It is stored in Buffers, outside the JavaScript heap.
- * Strings that survive garbage collection would make V8 grow its young generation, by 128 MiB in Node.js 24.
+ * Strings that survive garbage collection would make V8 grow its young generation, by tens of MiB.
  */
 export class StoredText {
   readonly #pieces: Buffer[] = []

@@ -2,8 +2,8 @@
 type Run = readonly [firstLetter: number, firstCode: number, count: number]
 
 /**
- * Characters that `TextDecoder` never returns for an encoding, but that the tables of ISO, the IETF or Microsoft
- * have. Stored backups and transcripts contain them, so they must still be encoded to the same bytes.
+ * Characters that `TextDecoder` never returns for an encoding, but that other tables have, such as ICU's.
+ * Stored backups and transcripts contain them, so they must still be encoded to the same bytes.
  */
 const RUNS_BY_ENCODING: Readonly<Record<string, readonly Run[]>> = {
   // The control characters of Latin-1

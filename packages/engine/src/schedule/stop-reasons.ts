@@ -24,7 +24,7 @@ export function withCause(reason: unknown, cause: Error): unknown {
   if (reason instanceof DOMException) return new DOMException(reason.message, { name: reason.name, cause })
   if (!(reason instanceof Error)) return reason
   const hidden = (value: unknown) => ({ value, writable: true, configurable: true })
-  // In newer Node.js versions, `stack` is an accessor that does not work on a copy
+  // `stack` is an accessor that does not work on a copy
   const own = { stack: hidden(reason.stack), cause: hidden(cause) }
   return Object.create(Object.getPrototypeOf(reason), { ...Object.getOwnPropertyDescriptors(reason), ...own })
 }

@@ -58,9 +58,5 @@ export async function forceTimeout(
 
 /** Returns a promise and its `resolve` function. */
 export function deferred<T = void>(): { promise: Promise<T>; resolve: (value: T) => void } {
-  let resolve: (value: T) => void = () => undefined
-  const promise = new Promise<T>((settle) => {
-    resolve = settle
-  })
-  return { promise, resolve }
+  return Promise.withResolvers<T>()
 }

@@ -125,8 +125,7 @@ function closeChildAtEndOfFile(stream: Socket, isUnread: () => boolean): void {
     if (!listener || !String(listener).includes('maybeClose(this)') || stream.destroyed || !isUnread()) return
     // `isChildOutput` needs a listener
     stream.off('close', listener).prependListener('close', () => undefined)
-    // In Node 20, a socket without a handle cannot end its writable side
-    stream.end(() => closePipe(stream))
+    closePipe(stream)
     listener()
   }
 

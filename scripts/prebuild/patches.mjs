@@ -1,7 +1,7 @@
 // Our changes to the libraries: packages/native/patches/<source>/*.patch. The first line of a patch describes
 // it for users.
 
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import { basename, dirname, join, sep } from 'node:path'
 import { run, SetupError } from '../setup/machine.mjs'
 
@@ -47,17 +47,24 @@ export function applyPatches(machine, folder) {
  * @param {Patch} patch
  * @param {string} folder the folder of the patch's source
  */
-export function applyPatch(machine, { path }, folder) {
+export function applyPatch(machine, { path, text }, folder) {
   const outcome = run(
     machine,
     'patch',
     [
-      ...['--force', '--fuzz=0', '--strip=1', '--no-backup-if-mismatch'],
+      ...['--force', '--fuzz=0', '--strip=1'],
       ...[`--directory=${folder}`, `--input=${join(machine.project, path)}`],
     ],
     { LC_ALL: 'C' },
   )
   if (!outcome.ok) throw new SetupError(`${path} does not apply:\n${outcome.problem}`)
+  // A hunk at another line leaves a backup. The BSD patch of macOS may lack GNU's option against that
+  for (const file of listChangedFiles(text)) rmSync(join(folder, `${file}.orig`), { force: true })
+}
+
+/** @param {string} text of a patch */
+function listChangedFiles(text) {
+  return [...text.matchAll(/^\+\+\+ b\/(.+)$/gm)].map(([, file]) => file)
 }
 
 /**
@@ -66,6 +73,5 @@ export function applyPatch(machine, { path }, folder) {
  * @param {Patch} patch
  */
 export function describePatch({ source, text }) {
-  const files = [...text.matchAll(/^\+\+\+ b\/(.+)$/gm)].map(([, file]) => file)
-  return { package: source, file: files.join(', '), why: text.slice(0, text.indexOf('\n')) }
+  return { package: source, file: listChangedFiles(text).join(', '), why: text.slice(0, text.indexOf('\n')) }
 }

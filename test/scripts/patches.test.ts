@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { applyPatches, describePatch, readPatches } from '../../scripts/prebuild/patches.mjs'
 import { findProgram, thisMachine } from '../../scripts/setup/machine.mjs'
@@ -22,6 +22,12 @@ describeWith('library patches', findProgram(thisMachine(), 'patch') !== null, 'l
   beforeEach(() => {
     write('packages/native/patches/lib/2.patch', patch('better', 'right'))
     write('packages/native/patches/lib/1.patch', patch('wrong', 'better'))
+  })
+
+  it('leave no backup if a hunk is at another line', () => {
+    write('lib/a.c', '\n\n{\nwrong\n}\n')
+    applyPatches(machine(), folder())
+    assert.deepEqual(readdirSync(join(folder(), 'lib')), ['a.c'])
   })
 
   it('are applied in the order of their names', () => {

@@ -55,13 +55,15 @@ describe('compatibility with zeromq.js', () => {
   })
 
   describe('a host name', () => {
+    const resolvesNames = zmq.version().patch >= 5
+
     it('can be bound and unbound, with and without blocking', async () => {
       using socket = new Pull()
       const endpoint = await socket.bind('tcp://localhost:*')
       assert.match(endpoint, /^tcp:\/\/127\.0\.0\.1:\d+$/)
       await socket.unbind(endpoint)
       const named = endpoint.replace('127.0.0.1', 'localhost')
-      if (!isPatched)
+      if (!resolvesNames)
         return assert.throws(() => socket.bindSync(named), {
           code: 'ENODEV',
           message: /only the asynchronous bind/,
@@ -70,7 +72,7 @@ describe('compatibility with zeromq.js', () => {
       await socket.unbind(named)
     })
 
-    itIf('the patched libzmq', isPatched)('can be bound by the namespaces', () => {
+    itIf('libzmq 4.3.5', resolvesNames)('can be bound by the namespaces', () => {
       using context = zctx.new()
       using socket = zsock.new(zmq.PULL)
       assert.ok(zsock.bind(socket, 'tcp://localhost:*') > 0)

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { Pull } from '../../../src/index.ts'
 import { runCode } from '../../helpers/child.ts'
+import { isPatched } from '../../helpers/patched.ts'
 import { freePort } from '../../helpers/port.ts'
 import { preload, SLOW_THREADS } from '../../helpers/preload.ts'
 import { until } from '../../helpers/until.ts'
@@ -29,7 +30,9 @@ describe('zctx.destroy with a bound zsocket', function () {
         zctx.destroy(context)
       }`
     const { code, stderr } = await runCode(program, { env: preload(this, SLOW_THREADS) })
-    assert.deepEqual({ code, stderr }, { code: 0, stderr: '' })
+    // The system's libzmq can miss that the peer has left, so the default linger ends the wait, and reports that
+    const unexpected = isPatched ? stderr : stderr.replace(/^czmq: queued messages were discarded.*\n/, '')
+    assert.deepEqual({ code, unexpected }, { code: 0, unexpected: '' })
   })
 
   it("delivers a backlog within the context's linger", async () => {

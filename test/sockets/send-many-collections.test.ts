@@ -10,7 +10,7 @@ async function sendWhile(messages: Iterable<string | string[]>, change: () => un
   const pull = open(new Pull())
   const address = await push.bind(`inproc://${randomUUID()}`)
   const sending = push.sendMany(messages)
-  change()
+  await change()
   pull.connect(address)
   await sending
   await push.send('end')
@@ -48,6 +48,16 @@ describe('sendMany of a collection that changes while the call waits', () => {
       const list = [...'abc']
       assert.deepEqual(await sendWhile(list, () => change(list)), [...expected])
     })
+
+  it('does not send the next batch if that begins with the same messages', async () => {
+    const list = ['a']
+    const refill = async () => {
+      list.length = 0
+      await Promise.resolve()
+      list.push('a', 'b')
+    }
+    assert.deepEqual(await sendWhile(list, refill), ['a'])
+  })
 
   const setCases: [title: string, change: (set: Set<string>) => unknown, expected: string][] = [
     ['emptied', (set) => set.clear(), 'abc'],

@@ -16,7 +16,19 @@ describeEngines('a map over a collection', { count: 2 }, (engines) => {
     for (const { items, results } of maps) deepEqual(await results.toArray(), items)
   })
 
-  it('does the same for a Set, a Map, a typed array, a Buffer and starmap', async () => {
+  it('does not take the next batch if that begins with the same values', async () => {
+    const array = [1]
+    const set = new Set(array)
+    const maps = [array, set].map((items) => engines().map(echo<number>, items))
+    array.length = 0
+    set.clear()
+    await Promise.resolve()
+    array.push(1, 2)
+    set.add(1).add(2)
+    deepEqual(await Promise.all(maps.map(collect)), [[1], [1]])
+  })
+
+  it('also copies a Set, a Map, a typed array, a Buffer and starmap', async () => {
     const set = new Set([1, 2])
     const map = new Map([[1, 2]])
     const array = Float64Array.of(1, 2)

@@ -56,6 +56,15 @@ describeWith('pandas', hasPackage('pandas'), 'a value that returns to Python', f
     equal(await berlin.run(getColumnType, new Table({ chosen: mask })), 'bool')
   })
 
+  it('is still a mask if it is a slice or subarray of one', async () => {
+    const mask = await evaluate<Uint8Array>('np.array([True, False, False, True])')
+    const parts = [mask.slice(1), mask.subarray(-3), mask.subarray(1).slice()]
+    deepEqual(parts, Array(3).fill(Uint8Array.of(0, 0, 1)))
+    equal(mask.subarray(1).buffer, mask.buffer)
+    const select = python<(mask: Uint8Array) => number[]>('lambda mask: np.array([5, 7, 100])[mask].tolist()')
+    deepEqual(await berlin.map(select, parts).toArray(), [[100], [100], [100]])
+  })
+
   it('is uint8 if it is a copy of a mask, or holds other numbers', async () => {
     const mask = await evaluate<Uint8Array>('np.array([False, True])')
     equal(await berlin.run(getType, new Uint8Array(mask)), 'uint8')
@@ -63,7 +72,7 @@ describeWith('pandas', hasPackage('pandas'), 'a value that returns to Python', f
   })
 
   for (const [zone, offsets] of Object.entries({
-    None: ['+0100', '+0200'],
+    None: ['', ''],
     '"UTC"': ['+0000', '+0000'],
     '"America/New_York"': ['-0500', '-0400'],
     'dateutil.tz.gettz("America/New_York")': ['-0500', '-0400'],
@@ -82,7 +91,7 @@ describeWith('pandas', hasPackage('pandas'), 'a value that returns to Python', f
 
   it('keeps its days in a local zone without a name, even if that zone skips a midnight', async () => {
     const table = await evaluate('pd.Series(pd.date_range("2024-09-07", periods=3))', santiago)
-    deepEqual(await santiago.run(formatTimes, table), ['07 00:00 -0400', '08 01:00 -0300', '09 00:00 -0300'])
+    deepEqual(await santiago.run(formatTimes, table), ['07 00:00 ', '08 00:00 ', '09 00:00 '])
   })
 
   it('keeps the zone of an index, a category and an empty column', async () => {
@@ -111,7 +120,7 @@ describeWith('pandas', hasPackage('pandas'), 'a value that returns to Python', f
     if (!hasPackage('polars')) skipWithout(this, 'polars')
     await berlin.at(0)?.execute('import polars as pl')
     const naive = 'pl.Series([dt.datetime(2024, 3, 1), dt.datetime(2024, 7, 1)])'
-    deepEqual(await santiago.run(formatTimes, await evaluate(naive)), ['01 00:00 +0100', '01 00:00 +0200'])
+    deepEqual(await santiago.run(formatTimes, await evaluate(naive)), ['01 00:00 ', '01 00:00 '])
     const zoned = await evaluate(`${naive}.dt.replace_time_zone("Asia/Tokyo")`)
     deepEqual(await santiago.run(formatTimes, zoned), ['01 00:00 +0900', '01 00:00 +0900'])
 

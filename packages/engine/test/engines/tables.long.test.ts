@@ -74,14 +74,11 @@ describeWith('pandas', hasPackage('pandas'), 'Table conversion in Python engines
     deepEqual(await engine.evaluate('none.shape', { none: Table.from([]) }), [0, 0])
   })
 
-  it('returns categories as their values, and naive times in the local zone', async () => {
+  it('returns categories as their values, and naive times without a zone', async () => {
     const table = await engine.evaluate(
       'pd.DataFrame({"n": pd.Categorical([1]), "t": pd.to_datetime(["2024-01-01"])})',
     )
-    deepEqual(await engine.evaluate('[str(table.n.dtype), str(table.t.dt.tz)]', { table }), [
-      'Int64',
-      'America/New_York',
-    ])
+    deepEqual(await engine.evaluate('[str(table.n.dtype), str(table.t.dt.tz)]', { table }), ['Int64', 'None'])
   })
 
   it('widens float16, and returns periods, intervals, decimals and sparse columns as objects', async () => {

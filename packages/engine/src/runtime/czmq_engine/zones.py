@@ -11,6 +11,10 @@ if TYPE_CHECKING:
 
 LOCAL_ZONE = 'tzlocal()'  # the local zone of the engine that receives the column
 ZONE_FOLDER = '/usr/share/zoneinfo'
+MAX_KNOWN_ZONES = 64
+
+# By id, because the zones of dateutil have no hash. Each entry keeps its zone, so that the id is not reused
+known_zones: dict[int, tuple[Any, str]] = {}
 
 
 def get_local_zone_name() -> str:
@@ -23,6 +27,16 @@ def get_local_zone_name() -> str:
 
 
 def get_zone_name(zone: Any) -> str:
+    """Remembers the results of `find_zone_name`, because a list of times asks for each of them."""
+    known = known_zones.get(id(zone))
+    if known is None:
+        if len(known_zones) >= MAX_KNOWN_ZONES:
+            known_zones.clear()
+        known = known_zones[id(zone)] = zone, find_zone_name(zone)
+    return known[1]
+
+
+def find_zone_name(zone: Any) -> str:
     """Returns the name of a zone of zoneinfo, pytz, dateutil or datetime. An unknown zone becomes UTC."""
     name = getattr(zone, 'key', None) or getattr(zone, 'zone', None)
     if name:
@@ -36,7 +50,10 @@ def get_zone_name(zone: Any) -> str:
     if name:
         return f'dateutil/{name}'
 
-    offset = zone.utcoffset(None)
+    try:
+        offset = zone.utcoffset(None)
+    except Exception:  # a zone of the user's own class may need a time
+        offset = None
     if not offset:
         return 'UTC'
     hours, minutes = divmod(abs(int(offset.total_seconds())) // 60, 60)

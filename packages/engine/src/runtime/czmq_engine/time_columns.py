@@ -1,0 +1,89 @@
+"""Converts the time columns of pandas and polars. Each becomes a kind, data, a type and a mark."""
+
+from __future__ import annotations
+
+import sys
+
+from .state import import_optional
+from .time_marks import MAX_MS_IN_NS, find_rests, format_column_mark, split_naive_times
+from .times import (
+    DAY_MS,
+    MAX_LOCAL_MS,
+    MIN_LOCAL_MS,
+    QUARTER_HOUR_MS,
+    check_local_time,
+    find_local_offsets,
+    get_local_shift,
+    to_utc_milliseconds,
+)
+from .zones import LOCAL_ZONE, get_local_zone_name, get_zone_name
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any
+
+ZONE_PREFIX = 'datetime:'
+
+
+def get_time_type(zone: str) -> str:
+    """Only 0.4.0 needs the local zone's name for a naive column, because it ignores the mark."""
+    name = zone or get_local_zone_name()
+    return 'datetime' if name == 'UTC' else ZONE_PREFIX + name
+
+
+def encode_naive_times(values: Any, np: Any) -> tuple:
+    times, rests = split_naive_times(values, np)
+    return 'date', times, get_time_type(''), format_column_mark('', values, rests, np)
+
+
+def encode_aware_times(utc: Any, offsets: Any, zone: str, np: Any) -> tuple:
+    mark = format_column_mark(zone, utc, find_rests(utc, offsets, np), np)
+    return 'date', to_utc_milliseconds(utc, np), get_time_type(zone), mark
+
+
+def encode_pandas_times(series: Any, np: Any) -> tuple:
+    zone = series.dt.tz
+    if zone is None:
+        return encode_naive_times(to_datetime64(series), np)
+    utc = to_datetime64(series.dt.tz_convert(None))
+    return encode_aware_times(utc, find_pandas_offsets(utc, zone, np), get_zone_name(zone), np)
+
+
+def to_datetime64(series: Any) -> Any:
+    arrow_type = getattr(series.dtype, 'pyarrow_dtype', None)
+    return series.to_numpy(arrow_type and f'datetime64[{arrow_type.unit}]')
+
+
+def find_pandas_offsets(utc: Any, zone: Any, np: Any) -> Any:
+    """Returns a zone's UTC offsets in milliseconds for an array of datetime64."""
+    # The wall time must not leave the range of the unit or of Python, as it could at Timestamp.max
+    limit = MAX_MS_IN_NS - DAY_MS
+    least, most = (-limit, limit) if utc.dtype.name == 'datetime64[ns]' else (MIN_LOCAL_MS, MAX_LOCAL_MS)
+    ms = np.nan_to_num(to_utc_milliseconds(utc, np)).clip(least, most).astype('i8')
+
+    if repr(zone) == LOCAL_ZONE:  # pandas would take 20 microseconds for each row
+        return find_local_offsets(ms, np)
+    index = sys.modules['pandas'].DatetimeIndex(ms.view('datetime64[ms]')).tz_localize('UTC')
+    return to_utc_milliseconds(index.tz_convert(zone).tz_localize(None).to_numpy(), np) - ms
+
+
+def encode_polars_times(series: Any) -> tuple:
+    zone, np = series.dtype.time_zone, import_optional('numpy')
+    if np is None:
+        return list_polars_times(series)
+    values = series.to_numpy()
+    if zone is None:
+        return encode_naive_times(values, np)
+    offsets = series.dt.replace_time_zone(None).dt.epoch('ms') - series.dt.epoch('ms')
+    return encode_aware_times(values, offsets.fill_null(0).to_numpy(), zone, np)
+
+
+def list_polars_times(series: Any) -> tuple:
+    """Without numpy, each time is sent with its own mark."""
+    zone = series.dtype.time_zone
+    if zone is None:
+        walls = series.dt.epoch('ms').drop_nulls()
+        if (walls % DAY_MS != 0).any():
+            for quarter in (walls // QUARTER_HOUR_MS * QUARTER_HOUR_MS).unique().to_list():
+                check_local_time(quarter, get_local_shift(quarter))
+    return 'values', series.to_list(), get_time_type(zone or '')

@@ -18,6 +18,15 @@ export function toSettledItem({ index, value, failed }: ItemOutcome): SettledIte
   return failed ? { status: 'rejected', index, reason: value } : { status: 'fulfilled', index, value }
 }
 
+/** Decodes a result. If JavaScript cannot represent it, only this item fails. */
+export function decodeOutcome(index: number, decode: () => unknown): ItemOutcome {
+  try {
+    return { index, value: decode(), failed: false }
+  } catch (error) {
+    return { index, value: error, failed: true }
+  }
+}
+
 export class OutcomeBuffer {
   readonly #isOrdered: boolean
   readonly #outcomes = new Map<number, ItemOutcome>()

@@ -24,7 +24,7 @@ export interface Speed {
 
 /** The methods of a single engine. {@link Each} offers the same methods for several engines. */
 export interface Calls {
-  /** Creates or updates variables in the engine. */
+  /** Creates or updates variables in the engine. A replacement keeps the values of those that `setup` creates. */
   set(values: Readonly<Record<string, unknown>>): Promise<void>
   /** Returns the value of a variable. */
   get<T = unknown>(name: string): Promise<T>
@@ -55,7 +55,7 @@ export interface Calls {
   import(module: string, name?: string): Promise<void>
   /**
    * Sends source files to the engine, which can then import them: as `./fft.js` in JavaScript, or as `fft` in
-   * Python. The files are removed when the engine exits.
+   * Python. A replacement gets them, too. They are removed when the engine is closed or restarted.
    */
   install(...files: (string | URL)[]): Promise<void>
   /** Runs a function in the engine. */

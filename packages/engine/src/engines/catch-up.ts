@@ -1,0 +1,39 @@
+// Gives the engines of a host that joins later the calls of `each` that they have missed.
+
+import { KIND } from '../message/message.ts'
+import type { EngineQueue } from '../schedule/engine-queue.ts'
+import type { RepeatedCall, Restoration } from '../schedule/restoration.ts'
+import { Task } from '../schedule/task.ts'
+import { getTaskQueue } from './engine.ts'
+
+/**
+ * Rejects if a call fails.
+ *
+ * @param join called directly after the last call, because `each` would miss the engines during any wait
+ */
+export async function catchUp(
+  engineQueues: readonly EngineQueue[],
+  missed: Restoration,
+  join: () => void,
+): Promise<void> {
+  for (;;) {
+    const calls = missed.replay()
+    let step = calls.next()
+    for (; !step.done; step = calls.next()) {
+      const call = step.value
+      await Promise.all(engineQueues.map((engineQueue) => repeat(engineQueue, call)))
+    }
+
+    const isUpToDate = step.value
+    if (isUpToDate) return join()
+    await Promise.all(engineQueues.map((engineQueue) => engineQueue.restart()))
+  }
+}
+
+async function repeat(engineQueue: EngineQueue, call: RepeatedCall): Promise<void> {
+  const task = new Task({ ...call, kind: KIND.CALL, callee: null, origin: {}, options: {} })
+  await getTaskQueue(engineQueue).run(task)
+  engineQueue.restoration.record(call)
+  // A new process would get the same state
+  engineQueue.lifetime.hasState = false
+}

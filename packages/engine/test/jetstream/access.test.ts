@@ -8,7 +8,7 @@ import { Engines } from '../../src/index.ts'
 import { findOpenAccess } from '../../src/jetstream/server-access.ts'
 import type { JetStreamQueue, ServeOptions } from '../../src/jetstream.ts'
 import { describeNats, Nats } from './nats.ts'
-import { openRewrittenLink } from './rewritten-link.ts'
+import { claimVersion, openRewrittenLink } from './rewritten-link.ts'
 
 const REFUSAL =
   /listens on 0\.0\.0\.0 and needs no credentials.*-a 127\.0\.0\.1.*--auth TOKEN.*insecure: true/
@@ -50,6 +50,27 @@ describeNats('the server of a worker', (nats) => {
     using link = await openRewrittenLink(server, expose)
     await using queue = await server.open({ servers: link.servers })
     await rejects(queue.serve(engines), REFUSAL)
+  })
+
+  it('is refused with a no_auth_user, which the error names, even if later greetings ask for credentials', async () => {
+    const settings = join(temporaryFolder(), 'nats.conf')
+    const jobs = 'JOBS { jetstream: enabled, users: [{ user: worker, password: example }] }'
+    writeFileSync(settings, `accounts { ${jobs}, GUESTS { users: [{ user: guest }] } }\nno_auth_user: guest`)
+    await using server = await Nats.make('-js', '-c', settings)
+
+    // A current server sends such a greeting after the login, and an older one when its cluster changes
+    let later = ''
+    using link = await openRewrittenLink(server, (lines) => {
+      const exposed = claimVersion(expose(lines), '2.11.0')
+      later ||= /^INFO .*\r\n/m.exec(exposed)?.[0].replace('{', '{"auth_required":true,') ?? ''
+      return exposed.replace(/^PONG\r\n/m, (pong) => pong + later)
+    })
+    await using queue = await server.open({ servers: link.servers, user: 'worker', pass: 'example' })
+    await rejects(
+      queue.serve(engines),
+      /needs no credentials.*its no_auth_user cannot publish.*insecure: true/,
+    )
+    await assertServes(queue, { insecure: true })
   })
 
   it('is accepted if it needs a token', async () => {

@@ -56,6 +56,9 @@ def to_datetime64(series: Any) -> Any:
 
 def find_pandas_offsets(utc: Any, zone: Any, np: Any) -> Any:
     """Returns a zone's UTC offsets in milliseconds for an array of datetime64."""
+    if str(zone) == 'UTC':
+        return np.zeros(len(utc))
+
     # The wall time must not leave the range of the unit or of Python, as it could at Timestamp.max
     limit = MAX_MS_IN_NS - DAY_MS
     least, most = (-limit, limit) if utc.dtype.name == 'datetime64[ns]' else (MIN_LOCAL_MS, MAX_LOCAL_MS)

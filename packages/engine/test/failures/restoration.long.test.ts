@@ -187,6 +187,15 @@ describe('a new process', () => {
       deepEqual(await getState(), [{ rate: 2, other: 3 }, 2])
     })
 
+    it('gets the calls of an `each` that the program has kept', async () => {
+      const { engines, addHost, whenJoined } = await findFirst()
+      const { each } = engines
+      await addHost()
+      await whenJoined()
+      await each.set({ rate: 2 })
+      deepEqual(await listValues(engines), [2, 2])
+    })
+
     for (const reset of ['clear', 'restart'] as const)
       it(`does not keep a value that it was receiving during each.${reset}`, async () => {
         const { engines, addHost, whenJoined } = await findFirst()

@@ -40,11 +40,11 @@ describeOnLinux('the collector of the guide', function () {
 
   afterEach(() => Promise.all(started.splice(0).map((each) => stop(each, 'SIGKILL'))))
 
-  function start(file: string): Running {
+  function start(file: string, ...args: string[]): Running {
     const source = (filesOf('collector.md').get(file) ?? '')
       .replace("'czmq'", () => "'$src/index.ts'")
       .replace('tcp://127.0.0.1:5555', address)
-    const child = spawn(process.execPath, ['--input-type=module', '--eval', program(source)], {
+    const child = spawn(process.execPath, ['--input-type=module', '--eval', program(source), file, ...args], {
       cwd: folder(),
     })
     const ended = Promise.all([once(child, 'exit'), text(child.stderr)])
@@ -124,5 +124,20 @@ describeOnLinux('the collector of the guide', function () {
       assert.equal(String(await sender.receive()), 'stored')
     }
     assert.deepEqual(readStoredLines(), ['one', 'two', 'three'])
+  })
+
+  it('gets each line from cron.js once, even if a rotated file begins with the same header', async () => {
+    start('collector.js')
+    // A receive waits only 10 s, so the collector must be running
+    using probe = new Dealer({ linger: 0 })
+    probe.connect(address)
+    await probe.send(['probe', '0'])
+    await probe.receive()
+
+    for (const content of ['header\na\nb\n', 'header\nc\n', 'header\nc\nd\ne\n']) {
+      writeFileSync(join(folder(), 'app.log'), content)
+      assert.deepEqual(await start('cron.js', 'web1', 'app.log').ended, { code: 0, stderr: '' })
+    }
+    assert.deepEqual(readStoredLines(), ['header', 'a', 'b', 'header', 'c', 'd', 'e'])
   })
 })

@@ -67,8 +67,13 @@ if (addonOrigin()?.origin === 'build' && process.platform !== 'win32')
     { CZMQ_PREBUILD: '/nonexistent', CZMQ_EVENT_LOOP: 'poll' },
   ])
 
+/** Returns a socket's events, which {@link closeAll} closes. */
+export function eventsOf(socket: Socket): Socket['events'] {
+  observers.push(socket.events)
+  return socket.events
+}
+
 /** Resolves when the socket next reports this event. */
 export function nextEvent(socket: Socket, type: 'handshake' | 'disconnect'): Promise<unknown> {
-  observers.push(socket.events)
-  return new Promise((resolve) => socket.events.once(type, resolve))
+  return new Promise((resolve) => eventsOf(socket).once(type, resolve))
 }

@@ -1,0 +1,121 @@
+import assert from 'node:assert/strict'
+import { Certificate, Context, curveServer, Pull } from '../../src/index.ts'
+import { type Outcome, type RunOptions, runCode } from '../helpers/child.ts'
+import { ABSENT_PEER_LINE } from '../helpers/losses.ts'
+import { describePatched } from '../helpers/patched.ts'
+import { freePort } from '../helpers/port.ts'
+import { itConcurrently } from '../helpers/together.ts'
+
+const NARROW = { receiveHighWaterMark: 1, receiveBufferSize: 8192 }
+const IMPORTS = '{ curveClient, Pull, Push, zmq, zsock, zstr }'
+const BACKLOG = "Array(100).fill('x'.repeat(100_000))"
+const BOTH_ENDS = `
+  const [push, pull] = [new Push(), new Pull(${JSON.stringify(NARROW)})]
+  pull.connect(await push.bind('tcp://127.0.0.1:*'))
+  await push.sendMany(${BACKLOG})
+  await pull.receive()`
+const ABANDONED = "zstr.send(zsock.newPush(process.env.CZMQ_TEST_ABSENT), 'line')"
+
+function run(code: string, options: RunOptions = {}): Promise<Outcome> {
+  return runCode(`import ${IMPORTS} from '$src/index.ts'\n${code}`, { deadline: 220_000, ...options })
+}
+
+/** Runs code in a worker, which is then terminated. The main thread does not import czmq. */
+function runInWorker(code: string, ending = ''): Promise<Outcome> {
+  return runCode(
+    `import { once } from 'node:events'
+    import { Worker } from 'node:worker_threads'
+    const worker = new Worker(\`import('$src/index.ts').then(async (${IMPORTS}) => {
+      ${code}
+      require('node:worker_threads').parentPort.postMessage('done')
+      setInterval(() => {}, 1000)
+    })\`, { eval: true, execArgv: [] })
+    await once(worker, 'message')
+    await worker.terminate()
+    ${ending}`,
+    { deadline: 220_000 },
+  )
+}
+
+/** Runs a bound `push` with a backlog, whose only worker leaves when the program prints something. */
+async function loseWorker(ending: string): Promise<Outcome> {
+  const address = `tcp://127.0.0.1:${await freePort('tcp')}`
+  using worker = new Pull(NARROW)
+  worker.connect(address)
+  const code = `const push = new Push(); await push.bind('${address}'); await push.sendMany(${BACKLOG}); ${ending}`
+  return await run(code, { onOutput: () => worker.close() })
+}
+
+/** Runs a `push` that its server rejects after it has queued a message. */
+async function reject(ending: string): Promise<Outcome> {
+  const [certificate, address] = [Certificate.generate(), `tcp://127.0.0.1:${await freePort('tcp')}`]
+  using context = new Context()
+  const server = new Pull({ context })
+  curveServer(server, { certificate, allow: [] })
+  return await run(
+    `const push = new Push()
+    curveClient(push, { serverKey: ${JSON.stringify(certificate.publicKey)} })
+    const rejection = new Promise((resolve) => push.events.once('handshake:error:auth', resolve))
+    push.connect('${address}')
+    await push.send('line')
+    console.log('sent')
+    await rejection
+    ${ending}`,
+    { onOutput: () => server.bindSync(address) },
+  )
+}
+
+const succeeds = (start: () => Promise<Outcome>) => async (): Promise<void> => {
+  const { code, stderr } = await start()
+  assert.equal(code, 0, stderr)
+  assert.doesNotMatch(stderr, /discarded/)
+}
+
+const fails = (start: () => Promise<Outcome>, line: RegExp) => async (): Promise<void> => {
+  const { code, stderr } = await start()
+  assert.equal(code, 1, stderr)
+  assert.match(stderr.replaceAll(/^czmq: waiting.*\n/gm, ''), line)
+}
+
+describePatched('the exit code', function () {
+  this.timeout(240_000)
+  itConcurrently({
+    'is 1 if a worker leaves after the close': fails(
+      () => loseWorker("push.close(); console.log('closed')"),
+      /^czmq: queued messages were discarded, because their connection ended.*finite linger.*\n$/,
+    ),
+    'stays 0 with the finite linger that the line suggests': succeeds(() =>
+      loseWorker("push.linger = 200_000; push.close(); console.log('closed')"),
+    ),
+    'stays 0 if the worker has left before the close': succeeds(() =>
+      loseWorker(
+        "console.log('sent'); await new Promise((resolve) => push.events.once('peer:leave', resolve))",
+      ),
+    ),
+    'stays 0 if end has reported the loss': succeeds(() =>
+      loseWorker("console.log('sent'); await push.end().then(() => process.exit(2), () => {})"),
+    ),
+    'is 1 after a rejection that no call has reported': fails(() => reject(''), /^czmq: .* was refused.*\n$/),
+    'stays 0 after a rejection that a call has reported': succeeds(() =>
+      reject('await push.waitForPeers(1).catch(() => {})'),
+    ),
+    'stays 0 if one thread closes both ends': succeeds(() => run(`${BOTH_ENDS}; push.close(); pull.close()`)),
+    'stays 0 if a terminated worker has both ends': succeeds(() => runInWorker(BOTH_ENDS)),
+    'is 1 if this thread has only one of two workers': fails(
+      () =>
+        loseWorker(`const own = new Pull()
+          own.connect(push.lastEndpoint)
+          await push.waitForPeers(2)
+          push.close()
+          console.log('closed')
+          process.on('exit', () => own.close())`),
+      /their connection ended/,
+    ),
+    'is 1 if a worker thread has lost messages': fails(() => runInWorker(ABANDONED), ABSENT_PEER_LINE),
+    'stays if it is not 0': async () => {
+      const { code, stderr } = await run(`${ABANDONED}; process.exitCode = 7`)
+      assert.equal(code, 7)
+      assert.match(stderr, ABSENT_PEER_LINE)
+    },
+  })
+})

@@ -18,23 +18,15 @@ const sink = new Push()
 const control = new Subscriber()
 control.subscribe('kill')
 control.connect(controlAt)
-const canReceiveKill = new Promise((resolve) => control.events.once('handshake', resolve))
 sink.connect(resultsAt)
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1))
 
-// Wait for all workers, or the first to connect would get every task
-let connectedWorkers = 0
-const allConnected = new Promise<void>((resolve) => {
-  tasks.events.on('handshake', () => {
-    if (++connectedWorkers === Number(workers)) resolve()
-  })
-})
 console.log(`ventilator: tasks at ${await tasks.bind(tasksAt)}`)
-await Promise.all([allConnected, canReceiveKill])
-// Otherwise, the sockets would go on recording their events
-for (const socket of [tasks, control]) socket.events.close()
+// Wait for all workers, or the first to connect would get every task
+await Promise.all([tasks.waitForPeers(Number(workers)), control.waitForPeers(1)])
 
 await sink.send(['expect', count])
+await sink.end()
 for (let task = 1; task <= Number(count); task++) await tasks.send(task)
 console.log(`ventilator: ${count} tasks are distributed`)
 await control.receive()

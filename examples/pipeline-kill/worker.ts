@@ -18,15 +18,10 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => shutdown.
 const control = new Subscriber()
 control.subscribe('kill')
 control.connect(controlAt)
-const results = new Push()
+// After the kill signal, the sink takes no more results
+const results = new Push({ linger: 1000 })
 results.connect(resultsAt)
 const tasks = new Pull()
-// Take no tasks until the kill signal can arrive, or the sink might finish without this worker
-control.events.once('handshake', () => {
-  tasks.connect(tasksAt)
-  // Otherwise, the socket would keep its later events
-  control.events.close()
-})
 
 await Promise.all([watchForKill(), processTasks()])
 
@@ -37,6 +32,9 @@ async function watchForKill(): Promise<void> {
 
 async function processTasks(): Promise<void> {
   try {
+    // Take no tasks until the kill signal can arrive, or the sink might finish without this worker
+    await control.waitForPeers(1, { signal: shutdown.signal })
+    tasks.connect(tasksAt)
     for (;;) {
       const [task = ''] = await tasks.receive({ signal: shutdown.signal })
       console.log(`${name}: working on ${task}`)

@@ -41,7 +41,7 @@ describe('installing tarballs in a project that has a package for another platfo
 
   it('restores the files after a dry run', () => {
     const files = readFiles()
-    assert.equal(install([pack('main', { description: 'new' })], '--dry-run'), false)
+    assert.equal(install([pack('main', { description: 'new' })], '--dry-run', '--force'), false)
     assert.deepEqual(readFiles(), files)
   })
 

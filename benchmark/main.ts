@@ -10,6 +10,7 @@ import { measureImportParts, measureImportTime } from './import-time.ts'
 import { withBusyLoops } from './method/busy-loops.ts'
 import { runCommand } from './method/command.ts'
 import { describePackage } from './method/programs.ts'
+import { measureNamespaces } from './namespaces/index.ts'
 import { measureOrdinaryUse, measureWarmUp } from './ordinary/index.ts'
 import { requests } from './ordinary/programs.ts'
 import { ROUND_TRIPS } from './ordinary/round-trips.ts'
@@ -55,6 +56,7 @@ await runCommand({
     agents: measureAgents,
     strings: measureStrings,
     frames: measureFrames,
+    namespaces: measureNamespaces,
     calls: measureCalls,
     channels: measureChannels,
     import: measureImportTime,

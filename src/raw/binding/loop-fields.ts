@@ -1,7 +1,7 @@
 import { koffi } from '../library/koffi.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
-import type { Callable } from './declaration.ts'
+import { bindLazily } from './lazy.ts'
 
 /**
  * Accesses fields of `zloop_t` for which CZMQ has no accessors. The struct is private, so its layout is
@@ -29,12 +29,11 @@ export function writeField(loop: Pointer, field: Field, value: number | bigint):
   koffi.encode(loop, FIELDS[field][1], FIELDS[field][0], value)
 }
 
-let listSize: Callable | undefined
+const getFunctions = bindLazily({ listSize: 'size_t zlistx_size(uint64_t)' })
 
 /** Returns the number of a loop's timers, or of its zombies: timers that were ended but not yet removed. */
 export function countTimers(loop: Pointer, list: 'timers' | 'zombies'): number {
-  listSize ??= library().handle.func('size_t zlistx_size(uint64_t)') as Callable
-  return Number(listSize(readField(loop, list)))
+  return Number(getFunctions().listSize(readField(loop, list)))
 }
 
 let isVerified: boolean | undefined

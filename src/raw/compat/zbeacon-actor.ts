@@ -1,11 +1,10 @@
 import { randomUUID } from 'node:crypto'
 import { platform } from '../../common/platform.ts'
-import type { Callable } from '../binding/declaration.ts'
+import { bindLazily, inProcess } from '../binding/lazy.ts'
 import { native } from '../binding/native.ts'
 import * as zmq from '../generated/constants.ts'
 import { hasMoreFrames, receiveBytes, receiveText, sendBytes } from '../io/messages.ts'
 import { lastErrno } from '../library/errno.ts'
-import { koffi } from '../library/koffi.ts'
 import { hasRoomForContext } from '../system/headroom.ts'
 import { joinWithin, runJoinable } from '../system/native-threads.ts'
 import { runActor, untrackActor } from '../threads/worker-cleanup.ts'
@@ -177,23 +176,19 @@ function closeAll({ pipe, control, output, context }: Sockets): void {
   context.end()
 }
 
-interface SignalCalls {
-  sigfillset: Callable
-  pthreadSigmask: Callable
-}
-
-let signalCalls: SignalCalls | undefined
+const getSignalCalls = bindLazily(
+  {
+    sigfillset: 'int sigfillset(void *)',
+    pthreadSigmask: 'int pthread_sigmask(int, void *, void *)',
+  },
+  inProcess,
+)
 
 /** Starts the actor's thread with all signals blocked, because a signal would stop the actor. */
 function startThread({ pipe, control, output, context: { context } }: Sockets): bigint | null {
   if (platform.isWindows) return null
 
-  const libc = koffi.load(null)
-  signalCalls ??= {
-    sigfillset: libc.func('int sigfillset(void *)'),
-    pthreadSigmask: libc.func('int pthread_sigmask(int, void *, void *)'),
-  }
-
+  const signalCalls = getSignalCalls()
   const all = Buffer.alloc(SIGSET_SIZE)
   const before = Buffer.alloc(SIGSET_SIZE)
   signalCalls.sigfillset(all)

@@ -1,17 +1,14 @@
 import os from 'node:os'
 import { platform } from '../../common/platform.ts'
-import type { Callable } from '../binding/declaration.ts'
+import { bindLazily, inProcess } from '../binding/lazy.ts'
 import { native } from '../binding/native.ts'
 import { lastErrno } from '../library/errno.ts'
-import { koffi } from '../library/koffi.ts'
 import { hasRoomForActors, lastHeadroomErrno } from './zbeacon-actor.ts'
 
-interface BoundFunctions {
-  bind: Callable
-  close: Callable
-}
-
-let boundFunctions: BoundFunctions | undefined
+const getFunctions = bindLazily(
+  { bind: 'int bind(int, void *, unsigned int)', close: 'int close(int)' },
+  inProcess,
+)
 
 /** Returns the errno that explains why a beacon could not start on this port. libczmq does not report it. */
 export function startFailureErrno(port: number): number {
@@ -35,15 +32,11 @@ function listInterfaceAddresses(name: string): string[] {
 
 /** Tries to bind a UDP socket with CZMQ's settings to an address; returns 0 or errno. */
 function probeBind(address: string, port: number): number {
-  const libc = koffi.load(null)
-  boundFunctions ??= {
-    bind: libc.func('int bind(int, void *, unsigned int)'),
-    close: libc.func('int close(int)'),
-  }
+  const { bind, close } = getFunctions()
   const socket = native.zsys_udp_new(false)
   const name = encodeSocketAddress(address, port)
-  const errno = boundFunctions.bind(socket, name, name.length) === 0 ? 0 : lastErrno()
-  boundFunctions.close(socket)
+  const errno = bind(socket, name, name.length) === 0 ? 0 : lastErrno()
+  close(socket)
   return errno
 }
 

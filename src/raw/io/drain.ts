@@ -1,8 +1,9 @@
 import { sizeOf } from '../../common/arguments.ts'
 import type { Callable } from '../binding/declaration.ts'
 import { retryOnEintr } from '../binding/eintr.ts'
+import { bindLazily, fromLibc } from '../binding/lazy.ts'
 import { lastErrno } from '../library/errno.ts'
-import { library } from '../library/library.ts'
+import type { LibraryHandle } from '../library/koffi.ts'
 import { MSG_T_SIZE, type Pointer } from '../types.ts'
 import { bindReceive } from './receive.ts'
 
@@ -28,40 +29,24 @@ const MAX_LARGE_BYTES_PER_DRAIN = 1 << 20
 /** A message above this size is freed immediately, instead of at the next receive. */
 const MAX_RETAINED_SIZE = 1 << 16
 
-interface BoundFunctions {
-  receive: Callable
-  data: Callable
-  more: Callable
-  property: Callable
-  length: Callable
-  copy: Callable
-  close: Callable
-  initialise: Callable
-  message: Buffer
-}
+const message = Buffer.alloc(MSG_T_SIZE)
 
-let boundFunctions: BoundFunctions | undefined
+const getFunctions = bindLazily({
+  receive: () => retryOnEintr(bindReceive()),
+  data: 'void *zmq_msg_data(void *)',
+  more: 'int zmq_msg_more(void *)',
+  property: 'void *zmq_msg_gets(void *, const char *)',
+  length: fromLibc('size_t strlen(void *)'),
+  close: 'int zmq_msg_close(void *)',
+  initialise: bindInitialise,
+  copy: fromLibc('void *memcpy(void *, void *, size_t)'),
+})
 
-function getFunctions(): BoundFunctions {
-  if (boundFunctions) return boundFunctions
-
-  const { handle, libc } = library()
-  const message = Buffer.alloc(MSG_T_SIZE)
-  const initialise = handle.func('int zmq_msg_init(void *)') as Callable
+/** Binds `zmq_msg_init`, and prepares the message for the first receive. */
+function bindInitialise(source: LibraryHandle): Callable {
+  const initialise = source.func('int zmq_msg_init(void *)')
   initialise(message)
-
-  boundFunctions = {
-    message,
-    receive: retryOnEintr(bindReceive()),
-    data: handle.func('void *zmq_msg_data(void *)'),
-    more: handle.func('int zmq_msg_more(void *)'),
-    property: handle.func('void *zmq_msg_gets(void *, const char *)'),
-    length: libc.func('size_t strlen(void *)'),
-    close: handle.func('int zmq_msg_close(void *)'),
-    initialise,
-    copy: libc.func('void *memcpy(void *, void *, size_t)'),
-  }
-  return boundFunctions
+  return initialise
 }
 
 /** Binds the C functions of this module in advance. */
@@ -81,7 +66,7 @@ export function drainFrames(
   maxMessages: number,
   properties: readonly string[] = [],
 ): number {
-  const { receive, more, property, length, copy, message } = getFunctions()
+  const { receive, more, property, length, copy } = getFunctions()
   const { slab, sizes } = into
   let frames = 0
   let messages = 0
@@ -120,12 +105,12 @@ export function drainFrames(
 }
 
 function copySmallFrame(slab: Buffer, offset: number, size: number): void {
-  const { copy, data, message } = getFunctions()
+  const { copy, data } = getFunctions()
   if (size > 0) copy(slab.subarray(offset, offset + size), data(message), size)
 }
 
 function copyLargeFrame(into: FrameBuffers, size: number): number {
-  const { copy, data, message } = getFunctions()
+  const { copy, data } = getFunctions()
   const buffer = Buffer.allocUnsafeSlow(size)
   copy(buffer, data(message), size)
   into.large.push(buffer)
@@ -134,7 +119,7 @@ function copyLargeFrame(into: FrameBuffers, size: number): number {
 
 function freeIfLarge(size: number): void {
   if (size <= MAX_RETAINED_SIZE) return
-  const { close, initialise, message } = getFunctions()
+  const { close, initialise } = getFunctions()
   close(message)
   initialise(message)
 }
@@ -144,7 +129,7 @@ function freeIfLarge(size: number): void {
  * message; otherwise into a new buffer.
  */
 export function receiveInto(socket: Pointer, destination: Uint8Array, more: Int32Array): number | Buffer {
-  const { receive, more: follows, copy, data, message } = getFunctions()
+  const { receive, more: follows, copy, data } = getFunctions()
   const size = receive(message, socket, DONTWAIT) as number
   if (size < 0) return -lastErrno()
   more[0] = follows(message) ? FRAME_MORE : 0

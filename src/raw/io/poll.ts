@@ -1,7 +1,6 @@
 import { platform } from '../../common/platform.ts'
-import type { Callable } from '../binding/declaration.ts'
 import { withEintrRetry } from '../binding/eintr.ts'
-import { library } from '../library/library.ts'
+import { bindLazily } from '../binding/lazy.ts'
 import type { PollItem } from '../types.ts'
 
 /** The layout of a `zmq_pollitem_t`: a pointer, a descriptor and two shorts. */
@@ -10,8 +9,9 @@ const EVENTS_OFFSET = 8 + DESCRIPTOR_SIZE
 const REVENTS_OFFSET = EVENTS_OFFSET + 2
 const ITEM_SIZE = platform.isWindows ? 24 : 16
 
-const PROTOTYPE = 'int zmq_poll(void * items, int nitems, long timeout)'
-let zmqPoll: Callable | undefined
+const getPoll = bindLazily({
+  zmqPoll: (source) => withEintrRetry('zmq_poll', source.func('int zmq_poll(void *, int, long)')),
+})
 
 /** The poll items in C's layout. One buffer is enough, because `zmq_poll` calls no JavaScript. */
 let bytes = new Uint8Array(0)
@@ -24,7 +24,7 @@ let memory = new DataView(bytes.buffer)
  * would crash if the worker was terminated during the wait.
  */
 export function poll(items: readonly PollItem[], timeout: number): number {
-  zmqPoll ??= withEintrRetry('zmq_poll', library().handle.func(PROTOTYPE) as Callable)
+  const { zmqPoll } = getPoll()
   const size = Math.max(items.length, 1) * ITEM_SIZE
   if (bytes.length < size) {
     bytes = new Uint8Array(2 * size)
@@ -37,14 +37,17 @@ export function poll(items: readonly PollItem[], timeout: number): number {
 }
 
 const { RLIMIT_NOFILE } = platform.constants
+const getLimitFunctions = bindLazily({ getrlimit: 'int getrlimit(int, void *)' })
+/** A `struct rlimit`: the current limit, and the maximum. */
+const limits = new BigUint64Array(2)
 
 /**
  * Returns the process's current limit on open descriptors, which is also the maximum number of poll items.
+ * It is read each time, because another process can change it.
  */
 export function openFilesLimit(): number {
   if (platform.isWindows) return Number.POSITIVE_INFINITY
-  const limits = new BigUint64Array(2)
-  library().handle.func('int getrlimit(int, void *)')(RLIMIT_NOFILE, limits)
+  getLimitFunctions().getrlimit(RLIMIT_NOFILE, limits)
   return Number(limits[0])
 }
 

@@ -1,33 +1,23 @@
 import { errnoName } from '../../common/errors.ts'
 import { platform } from '../../common/platform.ts'
-import type { Callable } from '../binding/declaration.ts'
-import { retryOnEintr } from '../binding/eintr.ts'
+import { bindLazily, retrying } from '../binding/lazy.ts'
 import * as zmq from '../generated/constants.ts'
 import { lastErrno } from '../library/errno.ts'
-import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
 
 /** Holds an `int`, or a Windows `SOCKET`, whose value fits in the first element. */
 const valueBuffer = new Int32Array(2)
 const sizeBuffer = new BigUint64Array(1)
-let getsockopt: Callable | undefined
-let disconnect: Callable | undefined
 
-/**
- * Creates the koffi bindings of `zmq_getsockopt` and `zmq_disconnect` together, so that neither binding has
- * to be created during a worker's cleanup. koffi aborts the process if it binds a function while its worker
- * is being terminated.
- */
-function bindFunctions(): { getsockopt: Callable; disconnect: Callable } {
-  const { handle } = library()
-  disconnect = retryOnEintr(handle.func('int zmq_disconnect(void *, const char *)') as Callable)
-  getsockopt = retryOnEintr(handle.func('int zmq_getsockopt(void *, int, void *, void *)') as Callable)
-  return { getsockopt, disconnect }
-}
+/** Both are in one group, so that neither has to be bound during a worker's cleanup. */
+const getFunctions = bindLazily({
+  disconnect: retrying('int zmq_disconnect(void *, const char *)'),
+  getsockopt: retrying('int zmq_getsockopt(void *, int, void *, void *)'),
+})
 
 /** Reads a non-negative option; -1 on failure. */
 export function readIntegerOption(socket: Pointer, option: number, bytes = 4n): number {
-  getsockopt ??= bindFunctions().getsockopt
+  const { getsockopt } = getFunctions()
   sizeBuffer[0] = bytes
   return getsockopt(socket, option, valueBuffer, sizeBuffer) === 0 ? (valueBuffer[0] ?? 0) : -1
 }
@@ -49,8 +39,7 @@ export function eventsOf(socket: Pointer): number {
  * rejects the address. Reading `ZMQ_EVENTS` would also process them, but can prefetch a frame.
  */
 export function processCommands(socket: Pointer): boolean {
-  disconnect ??= bindFunctions().disconnect
-  disconnect(socket, '')
+  getFunctions().disconnect(socket, '')
   return errnoName(lastErrno()) !== 'ETERM'
 }
 

@@ -1,9 +1,8 @@
-import type { Callable } from '../binding/declaration.ts'
+import { bindLazily } from '../binding/lazy.ts'
 import { allocate } from '../binding/memory.ts'
 import { POLLIN } from '../generated/constants.ts'
 import { lastErrno, setErrno } from '../library/errno.ts'
 import { koffi } from '../library/koffi.ts'
-import { library } from '../library/library.ts'
 import { descriptorDrainer } from '../system/descriptors.ts'
 import type { Pointer } from '../types.ts'
 
@@ -30,27 +29,15 @@ export interface CommandSignal {
   readonly end: () => void
 }
 
-interface BoundFunctions {
-  create: Callable
-  add: Callable
-  descriptor: Callable
-  destroy: Callable
-}
-
-let boundFunctions: BoundFunctions | undefined
 /** Unused 8-byte allocations, kept for reuse. Each can hold the pointer of one poller. */
 const spareCells: Pointer[] = []
 
-function getFunctions(): BoundFunctions {
-  const { handle } = library()
-  boundFunctions ??= {
-    create: handle.func('void *zmq_poller_new()'),
-    add: handle.func('int zmq_poller_add(void *, void *, void *, short)'),
-    descriptor: handle.func('int zmq_poller_fd(void *, void *)'),
-    destroy: handle.func('int zmq_poller_destroy(void *)'),
-  }
-  return boundFunctions
-}
+const getFunctions = bindLazily({
+  create: 'void *zmq_poller_new()',
+  add: 'int zmq_poller_add(void *, void *, void *, short)',
+  descriptor: 'int zmq_poller_fd(void *, void *)',
+  destroy: 'int zmq_poller_destroy(void *)',
+})
 
 /** Creates the {@link CommandSignal} of a thread-safe socket. On failure, returns null and sets errno. */
 export function createCommandSignal(socket: Pointer): CommandSignal | null {

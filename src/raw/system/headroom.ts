@@ -1,11 +1,10 @@
 import { constants } from 'node:os'
 import { isMainThread } from 'node:worker_threads'
 import { platform } from '../../common/platform.ts'
-import type { Callable } from '../binding/declaration.ts'
+import { bindLazily, inProcess } from '../binding/lazy.ts'
 import { allocate, free } from '../binding/memory.ts'
 import { addon } from '../library/addon.ts'
 import { lastErrno, setErrno } from '../library/errno.ts'
-import { koffi } from '../library/koffi.ts'
 import type { Pointer } from '../types.ts'
 import { join, runJoinable } from './native-threads.ts'
 
@@ -30,30 +29,17 @@ const BIND_DESCRIPTORS = 2
 /** Enough for a `pthread_rwlock_t` on every platform (56 bytes on Linux x64, 200 on macOS). */
 const RWLOCK_BYTES = 256
 
-interface BoundFunctions {
-  pipe: Callable
-  close: Callable
-  initialise: Callable
-  lock: Callable
-  unlock: Callable
-  destroy: Callable
-}
-
-let boundFunctions: BoundFunctions | undefined
-
-function getFunctions(): BoundFunctions {
-  if (boundFunctions) return boundFunctions
-  const libc = koffi.load(null)
-  boundFunctions = {
-    pipe: libc.func('int pipe(void *)'),
-    close: libc.func('int close(int)'),
-    initialise: libc.func('int pthread_rwlock_init(void *, void *)'),
-    lock: libc.func('int pthread_rwlock_wrlock(void *)'),
-    unlock: libc.func('int pthread_rwlock_unlock(void *)'),
-    destroy: libc.func('int pthread_rwlock_destroy(void *)'),
-  }
-  return boundFunctions
-}
+const getFunctions = bindLazily(
+  {
+    pipe: 'int pipe(void *)',
+    close: 'int close(int)',
+    initialise: 'int pthread_rwlock_init(void *, void *)',
+    lock: 'int pthread_rwlock_wrlock(void *)',
+    unlock: 'int pthread_rwlock_unlock(void *)',
+    destroy: 'int pthread_rwlock_destroy(void *)',
+  },
+  inProcess,
+)
 
 /**
  * Whether a ZeroMQ context with this many I/O threads can start and open one socket. If not, errno is set.

@@ -1,5 +1,5 @@
 import { platform } from '../../common/platform.ts'
-import type { Callable } from '../binding/declaration.ts'
+import { bindLazily } from '../binding/lazy.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
 import { bindObservedCalls, createObservedCall, type ObservedCall } from './observed-call.ts'
@@ -12,33 +12,20 @@ import { windowsThreads } from './windows-threads.ts'
 const PTHREAD_BYTES = 128
 const { PTHREAD_CREATE_DETACHED, PTHREAD_CREATE_JOINABLE } = platform.constants
 
-interface BoundFunctions {
-  initialise: Callable
-  setDetachState: Callable
-  destroy: Callable
-  create: Callable
-  join: Callable
-}
-
 const hasTimedJoin = platform.isLinux || platform.isWindows
 /**
  * For each joinable thread, the call that it runs, in a form that can be waited for with a timeout. Used only
  * on systems whose `pthread_join` has no variant with a timeout.
  */
 const observedCalls = new Map<bigint, ObservedCall>()
-let boundFunctions: BoundFunctions | undefined
 
-function getFunctions(): BoundFunctions {
-  const { handle } = library()
-  boundFunctions ??= {
-    initialise: handle.func('int pthread_attr_init(void *)'),
-    setDetachState: handle.func('int pthread_attr_setdetachstate(void *, int)'),
-    destroy: handle.func('int pthread_attr_destroy(void *)'),
-    create: handle.func('int pthread_create(void *, void *, void *, void *)'),
-    join: handle.func('int pthread_join(size_t, void *)'),
-  }
-  return boundFunctions
-}
+const getFunctions = bindLazily({
+  initialise: 'int pthread_attr_init(void *)',
+  setDetachState: 'int pthread_attr_setdetachstate(void *, int)',
+  destroy: 'int pthread_attr_destroy(void *)',
+  create: 'int pthread_create(void *, void *, void *, void *)',
+  join: 'int pthread_join(size_t, void *)',
+})
 
 /**
  * Calls the C function `name` with one pointer argument on a new, detached thread. Neither the event loop,

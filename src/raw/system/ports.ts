@@ -1,6 +1,6 @@
 import { constants, networkInterfaces } from 'node:os'
 import { platform } from '../../common/platform.ts'
-import type { Callable } from '../binding/declaration.ts'
+import { bindLazily } from '../binding/lazy.ts'
 import { lastErrno } from '../library/errno.ts'
 import { koffi, type LibraryHandle } from '../library/koffi.ts'
 
@@ -12,34 +12,19 @@ const AF_INET = 2
 const SOCKET_TYPES = { stream: 1, datagram: 2 }
 const { AF_INET6, SOL_SOCKET, SO_REUSEADDR } = platform.constants
 
-interface BoundFunctions {
-  socket: Callable
-  bind: Callable
-  connect: Callable
-  getsockname: Callable
-  setsockopt: Callable
-  close: Callable
-  inetPton: Callable
-  errno: () => number
-}
-
-let boundFunctions: BoundFunctions | undefined
-
-function getFunctions(): BoundFunctions {
-  if (boundFunctions) return boundFunctions
-  const libc = koffi.load(platform.isWindows ? 'ws2_32.dll' : null)
-  boundFunctions = {
-    socket: libc.func('int socket(int, int, int)'),
-    bind: libc.func('int bind(int, void *, unsigned int)'),
-    connect: libc.func('int connect(int, void *, unsigned int)'),
-    getsockname: libc.func('int getsockname(int, void *, void *)'),
-    setsockopt: libc.func('int setsockopt(int, int, int, void *, unsigned int)'),
-    close: libc.func(platform.isWindows ? 'int closesocket(int)' : 'int close(int)'),
-    errno: platform.isWindows ? bindWinsockErrno(libc) : lastErrno,
-    inetPton: libc.func('int inet_pton(int, const char *, void *)'),
-  }
-  return boundFunctions
-}
+const getFunctions = bindLazily(
+  {
+    socket: 'int socket(int, int, int)',
+    bind: 'int bind(int, void *, unsigned int)',
+    connect: 'int connect(int, void *, unsigned int)',
+    getsockname: 'int getsockname(int, void *, void *)',
+    setsockopt: 'int setsockopt(int, int, int, void *, unsigned int)',
+    close: platform.isWindows ? 'int closesocket(int)' : 'int close(int)',
+    errno: platform.isWindows ? bindWinsockErrno : () => lastErrno,
+    inetPton: 'int inet_pton(int, const char *, void *)',
+  },
+  () => koffi.load(platform.isWindows ? 'ws2_32.dll' : null),
+)
 
 /** Returns a function that converts Winsock's last error (`WSA…`) to the corresponding errno. */
 function bindWinsockErrno(library: LibraryHandle): () => number {

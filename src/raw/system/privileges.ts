@@ -1,7 +1,6 @@
 import { platform } from '../../common/platform.ts'
-import type { Callable } from '../binding/declaration.ts'
+import { bindLazily, inProcess } from '../binding/lazy.ts'
 import { lastErrno } from '../library/errno.ts'
-import { koffi } from '../library/koffi.ts'
 
 /**
  * libzmq aborts the process if the system refuses certain settings. So this module tries each setting first,
@@ -25,41 +24,23 @@ const CPU_SET_BYTES = 128
 const SCHED_DEADLINE = 6
 const SCHED_RESET_ON_FORK = 0x40000000
 
-interface BoundFunctions {
-  socket: Callable
-  setsockopt: Callable
-  close: Callable
-  currentThread: Callable
-  getScheduling: Callable
-  setScheduling: Callable
-  getNiceness: Callable
-  setNiceness: Callable
-  maxPriority: Callable
-  getAffinity: Callable
-  setAffinity: Callable
-}
-
-let boundFunctions: BoundFunctions | undefined
-
-function getFunctions(): BoundFunctions {
-  if (boundFunctions) return boundFunctions
-  const libc = koffi.load(null)
-  boundFunctions = {
-    socket: libc.func('int socket(int, int, int)'),
-    setsockopt: libc.func('int setsockopt(int, int, int, void *, unsigned int)'),
-    close: libc.func('int close(int)'),
+const getFunctions = bindLazily(
+  {
+    socket: 'int socket(int, int, int)',
+    setsockopt: 'int setsockopt(int, int, int, void *, unsigned int)',
+    close: 'int close(int)',
     // Probe with the pthread functions, as libzmq does. With musl, sched_setscheduler always fails
-    currentThread: libc.func('size_t pthread_self()'),
-    getScheduling: libc.func('int pthread_getschedparam(size_t, void *, void *)'),
-    setScheduling: libc.func('int pthread_setschedparam(size_t, int, void *)'),
-    getNiceness: libc.func('int getpriority(int, unsigned int)'),
-    setNiceness: libc.func('int setpriority(int, unsigned int, int)'),
-    maxPriority: libc.func('int sched_get_priority_max(int)'),
-    getAffinity: libc.func('int sched_getaffinity(int, size_t, void *)'),
-    setAffinity: libc.func('int sched_setaffinity(int, size_t, void *)'),
-  }
-  return boundFunctions
-}
+    currentThread: 'size_t pthread_self()',
+    getScheduling: 'int pthread_getschedparam(size_t, void *, void *)',
+    setScheduling: 'int pthread_setschedparam(size_t, int, void *)',
+    getNiceness: 'int getpriority(int, unsigned int)',
+    setNiceness: 'int setpriority(int, unsigned int, int)',
+    maxPriority: 'int sched_get_priority_max(int)',
+    getAffinity: 'int sched_getaffinity(int, size_t, void *)',
+    setAffinity: 'int sched_setaffinity(int, size_t, void *)',
+  },
+  inProcess,
+)
 
 /** Tries to set this packet priority on a socket; returns 0 or errno. */
 export function probePacketPriority(priority: number): number {

@@ -25,9 +25,15 @@ const ENCODERS: Record<OptionType, Encoder> = {
   int64: (name, value, { min }) => encodeInt64(BigInt(checkSafeInteger(name, value, min ?? 0))),
   uint64: (name, value) => encodeInt64(checkUint64(name, value)),
   text: (name, value, option) => checkSize(name, Buffer.from(text(name, value)), option),
-  bytes: (name, value, option) => checkSize(name, copyOf(bytesOrText(name, value)), option),
+  bytes: (name, value, option) => checkSize(name, toOwnBytes(name, value), option),
   frame: (name, value) => copyOf(bytes(name, value)),
   key: encodeKey,
+}
+
+/** Copies bytes, or encodes a string as UTF-8. */
+function toOwnBytes(name: string, value: unknown): Uint8Array {
+  const given = bytesOrText(name, value)
+  return typeof value === 'string' ? given : copyOf(given)
 }
 
 function checkInt(name: string, value: unknown, option: SocketOption): number {
@@ -51,6 +57,11 @@ function encodeInt(value: number): Uint8Array {
   const encoded = Buffer.allocUnsafe(4)
   encoded.writeInt32LE(value)
   return encoded
+}
+
+/** Decodes the four bytes of an `int`. */
+export function decodeInt([first = 0, second = 0, third = 0, fourth = 0]: Uint8Array): number {
+  return first | (second << 8) | (third << 16) | (fourth << 24)
 }
 
 function encodeInt64(value: bigint): Uint8Array {
@@ -87,7 +98,13 @@ export function copyOf(value: Uint8Array): Uint8Array {
   return copy
 }
 
+const argumentNames = new Map<string, string>()
+
 /** Converts an option's C name to camelCase. */
 export function toArgumentName(name: string): string {
+  return argumentNames.getOrInsertComputed(name, toCamelCase)
+}
+
+function toCamelCase(name: string): string {
   return name.replace(/_(\w)/g, (_, letter: string) => letter.toUpperCase())
 }

@@ -12,7 +12,7 @@
  *
  * @module
  */
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { bytesOrText, integer, plainView, sizeOf, utf8 } from '../common/arguments.ts'
 import { checkSize } from '../common/c-arguments.ts'
 import { outOfRange } from '../common/errors.ts'
@@ -219,7 +219,7 @@ export function streq(self: Zchunk, string: string): boolean {
  * C: `zchunk_digest`
  */
 export function digest(self: Zchunk): string {
-  return createHash('sha1').update(data(self)).digest('hex').toUpperCase()
+  return hash('sha1', data(self)).toUpperCase()
 }
 
 /**

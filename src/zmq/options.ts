@@ -2,8 +2,8 @@ import { bytes, integer } from '../common/arguments.ts'
 import { checkNoMore, checkSize } from '../common/c-arguments.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
 import { domainNames } from '../guards/domain-names.ts'
-import { failure, failureOf } from '../guards/failure.ts'
-import { copyOf, describeRange, isInRange } from '../guards/option-values.ts'
+import { failure } from '../guards/failure.ts'
+import { copyOf, decodeInt, describeRange, isInRange } from '../guards/option-values.ts'
 import { writeOption } from '../guards/option-writing.ts'
 import { refuseLongSubscription } from '../guards/sockets.ts'
 import { socketOf } from '../handles/handle.ts'
@@ -17,10 +17,9 @@ import {
   ZAP_DOMAIN,
 } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
-import { type SocketOption, socketOptions } from '../raw/io/socket-options.ts'
-import { lastErrno } from '../raw/library/errno.ts'
-import type { Pointer, Ref } from '../raw/types.ts'
-import { EINVAL } from './errno.ts'
+import { readBytes } from '../raw/io/socket-option-access.ts'
+import { findOptionName, type SocketOption, socketOptions } from '../raw/io/socket-options.ts'
+import type { Pointer } from '../raw/types.ts'
 
 /**
  * The buffer sizes to try. libzmq requires the exact size for a number and enough space for a string; it
@@ -51,14 +50,8 @@ export function getsockopt(socket: AnySocket, option: number, ...extra: unknown[
   const domainName = checked === ZAP_DOMAIN ? domainNames.get(pointer) : undefined
   if (domainName) return Buffer.from(`${domainName}\0`)
 
-  const value = Buffer.alloc(4096)
-  for (const capacity of BUFFER_SIZES) {
-    const size: Ref<number> = [capacity]
-    if (C.zmq_getsockopt(pointer, checked, value, size) === 0)
-      return Buffer.from(value.subarray(0, size[0] ?? 0))
-    const errno = lastErrno()
-    if (errno !== EINVAL || capacity === value.length) throw failureOf(errno, 'zmq_getsockopt')
-  }
+  const value = readBytes(pointer, checked, BUFFER_SIZES)
+  if (value === null) throw failure('zmq_getsockopt')
   return value
 }
 
@@ -104,7 +97,8 @@ function takesText(option: number): boolean {
 }
 
 function findOption(option: number): SocketOption | undefined {
-  return Object.values(socketOptions).find(({ number }) => number === option)
+  const name = findOptionName(option)
+  return name && socketOptions[name]
 }
 
 /**
@@ -114,7 +108,7 @@ function findOption(option: number): SocketOption | undefined {
 function checkNumberRange(option: number, value: Uint8Array): void {
   const known = findOption(option)
   if (known?.type !== 'int' || value.length !== 4) return
-  const number = new Int32Array(value.buffer)[0] ?? 0
+  const number = decodeInt(value)
   if (isInRange(number, known)) return
   throw new CzmqError(
     'EINVAL',
@@ -127,8 +121,9 @@ function checkNumberRange(option: number, value: Uint8Array): void {
  * abort (`fq.cpp:112`).
  */
 function checkSocketType(socket: Pointer, option: number): void {
-  const known = findOption(option)
+  const types = findOption(option)?.sockets
+  if (!types) return
   const type = C.zsocket_type_str(socket)
-  if (!known?.sockets || known.sockets.includes(type)) return
+  if (types.includes(type)) return
   throw new CzmqError('ERR_CZMQ_SOCKET_TYPE', `The option ${option} does not apply to a ${type} socket`)
 }

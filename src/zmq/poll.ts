@@ -84,7 +84,7 @@ function toNativeItem({ socket, fd, events }: Snapshot, name: string): PollItem 
  *
  * C: `zmq_poll`
  * @param items - From {@link pollitem}.
- * @param timeout - Milliseconds; 0 does not wait, -1 waits indefinitely.
+ * @param timeout - Milliseconds; 0 does not wait, -1 waits indefinitely. A fraction is rounded up.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for an unlimited wait without items.
  * @throws RangeError `ERR_OUT_OF_RANGE` if the number of items exceeds the limit of open files (libzmq would
  *   abort).

@@ -2,7 +2,7 @@ import { constants } from 'node:buffer'
 import { bytes, sizeOf, text } from '../common/arguments.ts'
 import { checkNoMore, checkSize } from '../common/c-arguments.ts'
 import { invalidValue, outOfRange } from '../common/errors.ts'
-import { Z85_DIGITS } from '../common/z85.ts'
+import { hasValidZ85Groups } from '../common/z85.ts'
 import { failure } from '../guards/failure.ts'
 import { C } from '../raw/index.ts'
 
@@ -50,18 +50,6 @@ export function checkZ85(name: string, value: unknown): string {
   if (checked.length % 5 !== 0) {
     throw invalidValue(name, `must have a multiple of 5 characters; it has ${checked.length}`)
   }
-  for (let at = 0; at < checked.length; at += 5) {
-    if (!(decodeGroup(checked, at) <= 0xffffffff)) throw invalidValue(name, 'is not Z85')
-  }
+  if (!hasValidZ85Groups(checked)) throw invalidValue(name, 'is not Z85')
   return checked
-}
-
-/** Returns the value of five Z85 digits, or NaN if a digit is invalid. */
-function decodeGroup(string: string, at: number): number {
-  let value = 0
-  for (let index = at; index < at + 5; index++) {
-    const digit = Z85_DIGITS.indexOf(string.charAt(index))
-    value = value * 85 + (digit < 0 ? Number.NaN : digit)
-  }
-  return value
 }

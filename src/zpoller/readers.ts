@@ -1,10 +1,9 @@
 import { CzmqError } from '../common/errors.ts'
-import { platform } from '../common/platform.ts'
 import { failure } from '../guards/failure.ts'
 import { markUsed, onDestroy } from '../handles/handle.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
-import { FD } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
+import { descriptorOf } from '../raw/io/socket-state.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
@@ -95,7 +94,7 @@ function createRemover(
  * for one.
  */
 export function checkPollable(socket: Pointer): void {
-  if (C.zmq_getsockopt(socket, FD, new Uint8Array(8), [platform.descriptorSize]) === 0) return
+  if (descriptorOf(socket) !== -1) return
   const error = failure('zmq_getsockopt')
   if (error.code !== 'EINVAL') throw error
   throw new CzmqError('ERR_CZMQ_SOCKET_TYPE', `A ${C.zsocket_type_str(socket)} socket cannot be polled`)

@@ -1,7 +1,13 @@
 import { integer, text } from '../common/arguments.ts'
 import { invalidValue } from '../common/errors.ts'
 import { newFrame, newMessage, requireMemoryFor } from './decode.ts'
-import { checkNothingAfterMessage, pairWithValues, parsePicture } from './picture.ts'
+import {
+  cacheByPicture,
+  checkNothingAfterMessage,
+  checkValueCount,
+  parsePicture,
+  planSending,
+} from './picture.ts'
 import { decodeString, Reader, throwMismatch } from './reader.ts'
 import {
   checkAndCopy,
@@ -23,6 +29,7 @@ import {
  */
 
 type Packer = (name: string, value: unknown) => Buffer
+type FrameEncoder = (name: string, value: unknown) => Buffer[]
 
 function createIntegerPacker(size: 1 | 2 | 4): Packer {
   return (name, value) => {
@@ -65,22 +72,26 @@ const PACKERS: Record<string, Packer> = {
   u: encodeUuid,
   p: encodePointer,
 }
-const FRAME_ENCODERS: Record<string, (name: string, value: unknown) => Buffer[]> = {
+const FRAME_ENCODERS: Record<string, FrameEncoder> = {
   f: (name, value) => [copyFrame(name, value)],
   m: copyMessageFrames,
 }
 
+const findPackPlan = cacheByPicture((picture) =>
+  planSending<Packer | FrameEncoder>(picture, { ...PACKERS, ...FRAME_ENCODERS }),
+)
+
 /** Packs values into the frames of a message. */
 export function pack(picture: string, values: unknown[]): Uint8Array[] {
+  const plan = findPackPlan(picture)
+  checkValueCount(plan, values)
+
   const packed: Buffer[] = []
   const frames: Buffer[] = []
-  for (const [letter, value, name] of pairWithValues(
-    parsePicture(picture, { ...PACKERS, ...FRAME_ENCODERS }),
-    values,
-  )) {
-    const packer = PACKERS[letter]
-    if (packer) packed.push(packer(name, value))
-    else frames.push(...(FRAME_ENCODERS[letter]?.(name, value) ?? []))
+  for (const { encoder, index, name } of plan.steps) {
+    const encoded = encoder(name, values[index])
+    if (Array.isArray(encoded)) for (const each of encoded) frames.push(each)
+    else packed.push(encoded)
   }
   return [Buffer.concat(packed), ...frames]
 }
@@ -100,18 +111,18 @@ const UNPACKERS: Record<string, Unpacker> = {
 }
 
 /** Validates a picture for `brecv`, and returns its letters. */
-export function parseBrecvPicture(picture: unknown): string[] {
+export const parseBrecvPicture: (picture: unknown) => readonly string[] = cacheByPicture((picture) => {
   const letters = parsePicture(picture, { ...UNPACKERS, ...FRAME_ENCODERS })
   checkNothingAfterMessage(letters, 'fm')
   return letters
-}
+})
 
 /**
  * Unpacks the values of a message. Handles are created last, so that a failure cannot leak them.
  *
  * @throws {@link CzmqError} `ENOMEM`.
  */
-export function unpack(letters: string[], [body = Buffer.alloc(0), ...frames]: Buffer[]): unknown[] {
+export function unpack(letters: readonly string[], [body = Buffer.alloc(0), ...frames]: Buffer[]): unknown[] {
   const single = letters.filter((letter) => letter === 'f').length
   if (frames.length < single || (frames.length > single && !letters.includes('m'))) {
     throwMismatch(`${frames.length} frames follow the first`)

@@ -1,5 +1,6 @@
 import { integer, text } from '../common/arguments.ts'
-import { pairWithValues, parsePicture } from './picture.ts'
+import type { OutgoingFrame } from './frames.ts'
+import { cacheByPicture, checkValueCount, planSending } from './picture.ts'
 import {
   checkAndCopy,
   checkUint64,
@@ -10,11 +11,11 @@ import {
   encodeUuid,
 } from './values.ts'
 
-type Encoder = (name: string, value: unknown) => Uint8Array
+type Encoder = (name: string, value: unknown) => OutgoingFrame | OutgoingFrame[]
 
 /** Returns an encoder for an integer range. Numbers are sent as decimal text. */
 function createIntegerEncoder(min: number, max: number): Encoder {
-  return (name, value) => Buffer.from(String(integer(name, value, min, max)))
+  return (name, value) => String(integer(name, value, min, max))
 }
 
 const ENCODERS: Record<string, Encoder> = {
@@ -22,23 +23,31 @@ const ENCODERS: Record<string, Encoder> = {
   1: createIntegerEncoder(0, 2 ** 8 - 1),
   2: createIntegerEncoder(0, 2 ** 16 - 1),
   4: createIntegerEncoder(0, 2 ** 32 - 1),
-  8: (name, value) => Buffer.from(String(checkUint64(name, value))),
+  8: (name, value) => String(checkUint64(name, value)),
   u: createIntegerEncoder(0, 2 ** 32 - 1),
-  s: (name, value) => Buffer.from(text(name, value)),
+  s: text,
   b: checkAndCopy,
   c: checkAndCopy,
   f: copyFrame,
   h: encodeHash,
   U: encodeUuid,
   p: encodePointer,
-  z: () => Buffer.alloc(0),
+  z: () => '',
+  m: copyMessageFrames,
 }
-const LETTERS = { ...ENCODERS, m: copyMessageFrames }
+
+const findPlan = cacheByPicture((picture) => planSending(picture, ENCODERS))
 
 /** Encodes values as the frames of a message. */
-export function encode(picture: string, values: unknown[]): Uint8Array[] {
-  return pairWithValues(parsePicture(picture, LETTERS), values).flatMap(([letter, value, name]) => {
-    const encoder = ENCODERS[letter]
-    return encoder ? [encoder(name, value)] : copyMessageFrames(name, value)
-  })
+export function encode(picture: string, values: unknown[]): OutgoingFrame[] {
+  const plan = findPlan(picture)
+  checkValueCount(plan, values)
+
+  const frames: OutgoingFrame[] = []
+  for (const { encoder, index, name } of plan.steps) {
+    const encoded = encoder(name, values[index])
+    if (Array.isArray(encoded)) for (const each of encoded) frames.push(each)
+    else frames.push(encoded)
+  }
+  return frames
 }

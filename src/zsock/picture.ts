@@ -142,18 +142,46 @@ export function parsePicture(picture: unknown, known: object): string[] {
   return letters
 }
 
-/** Pairs each letter with its value and a name for error messages. `z` takes no value. */
-export function pairWithValues(
-  letters: string[],
-  values: unknown[],
-): [letter: string, value: unknown, name: string][] {
-  const wanted = letters.filter((letter) => letter !== 'z').length
-  if (values.length !== wanted) throw invalidValue('picture', `needs ${wanted} values, not ${values.length}`)
-  let next = 0
-  return letters.map((letter) => {
-    if (letter === 'z') return [letter, undefined, '']
-    return [letter, values[next], `values[${next++}]`]
+/** A letter of a picture for sending. */
+interface Step<Encoder> {
+  readonly encoder: Encoder
+  /** The index of its value, and that value's name for error messages. `z` takes no value, and ignores them. */
+  readonly index: number
+  readonly name: string
+}
+
+/** A picture for sending. */
+export interface SendPlan<Encoder> {
+  readonly steps: readonly Step<Encoder>[]
+  readonly valueCount: number
+}
+
+/** Checks a picture for sending, and finds the encoder and the value of each letter. */
+export function planSending<Encoder>(picture: unknown, encoders: Record<string, Encoder>): SendPlan<Encoder> {
+  let valueCount = 0
+  const steps = parsePicture(picture, encoders).map((letter) => {
+    const index = letter === 'z' ? valueCount : valueCount++
+    return { encoder: encoders[letter] as Encoder, index, name: `values[${index}]` }
   })
+  return { steps, valueCount }
+}
+
+export function checkValueCount({ valueCount }: SendPlan<unknown>, values: readonly unknown[]): void {
+  if (values.length !== valueCount)
+    throw invalidValue('picture', `needs ${valueCount} values, not ${values.length}`)
+}
+
+const MAX_CACHED_PICTURES = 256
+
+/** Wraps a parser of pictures with a cache. A program uses few pictures, and parsing takes longer than sending. */
+export function cacheByPicture<Plan>(parse: (picture: unknown) => Plan): (picture: unknown) => Plan {
+  const plans = new Map<unknown, Plan>()
+  return (picture) => {
+    const known = plans.get(picture)
+    if (known) return known
+    if (plans.size >= MAX_CACHED_PICTURES) plans.clear()
+    return plans.getOrInsertComputed(picture, parse)
+  }
 }
 
 /** Rejects a picture in which one of `frameLetters` follows `m`, which takes all remaining frames. */

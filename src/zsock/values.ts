@@ -1,10 +1,9 @@
 import { types } from 'node:util'
 import { address, bytes, integer, sizeOf, text } from '../common/arguments.ts'
 import { invalidType, invalidValue, outOfRange } from '../common/errors.ts'
+import { listFrames, readContent } from '../handles/frame-content.ts'
 import { pointerOf } from '../handles/handle.ts'
 import { zframeKind, zmsgKind } from '../handles/message-kinds.ts'
-import { copyBytes } from '../raw/binding/memory.ts'
-import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 
 /**
@@ -69,16 +68,7 @@ export function copyFrame(name: string, value: unknown): Buffer {
 
 /** Returns a copy of each frame of a zmsg. */
 export function copyMessageFrames(name: string, value: unknown): Buffer[] {
-  const message = cast<'zmsg_t'>(pointerOf(zmsgKind, value, name))
-  const frames: Buffer[] = []
-  for (let frame = C.zmsg_first(message); frame; frame = C.zmsg_next(message)) frames.push(readContent(frame))
-  return frames
-}
-
-function readContent(frame: Pointer<'zframe_t'>): Buffer {
-  const data = C.zframe_data(frame)
-  const size = C.zframe_size(frame)
-  return data === null || size === 0 ? Buffer.alloc(0) : copyBytes(data, size)
+  return listFrames(cast<'zmsg_t'>(pointerOf(zmsgKind, value, name))).map(readContent)
 }
 
 /**

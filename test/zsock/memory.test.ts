@@ -10,7 +10,7 @@ describe('Receiving a picture when memory runs out', () => {
        import * as zframe from '$src/zframe/index.ts'
        import * as zmsg from '$src/zmsg/index.ts'
        import { unpack } from '$src/zsock/binary.ts'
-       import { decode } from '$src/zsock/decode.ts'
+       import { decode as decodePlanned, parseRecvPicture } from '$src/zsock/decode.ts'
        import { decodeOrThrow } from '$src/zsock/reader.ts'
        import { limitMemory } from '$test/helpers/limits.ts'
        const room = 2 ** 27
@@ -20,6 +20,7 @@ describe('Receiving a picture when memory runs out', () => {
        zframe.from('all of C that is needed').destroy()
        zmsg.new().destroy()
        const found = []
+       const decode = (letters, frames) => decodePlanned(parseRecvPicture(letters.join('')), frames)
        function attempt(read, letters, frames) {
          try {
            decodeOrThrow(letters, frames, 'zsock_recv', () => read([...letters], frames))

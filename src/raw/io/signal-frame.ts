@@ -1,17 +1,19 @@
 // Encodes and decodes the message of `zsock_signal`. It is one 8-byte frame in host byte order, whose lowest
-// byte is the status.
+// byte is the status. All supported platforms are little-endian.
 
-const MAGIC = 0x7766554433221100n
+/** The frame with the status 0. */
+const MAGIC = [0x00, 0x11, 0x22, 0x33, 0x44, 0x55, 0x66, 0x77]
 
 /** Returns the frame of a signal with a status from 0 to 255. */
 export function signalFrame(status: number): Uint8Array {
-  return new Uint8Array(BigInt64Array.of(MAGIC + BigInt(status)).buffer)
+  const frame = Buffer.from(MAGIC)
+  frame[0] = status
+  return frame
 }
 
 /** Returns the status of a signal; null for any other message. */
 export function signalStatusOf(frames: readonly Buffer[]): number | null {
   const [frame] = frames
-  if (frames.length !== 1 || frame?.length !== 8) return null
-  const [value = 0n] = new BigInt64Array(new Uint8Array(frame).buffer)
-  return (value & ~0xffn) === MAGIC ? Number(value & 0xffn) : null
+  if (frames.length !== 1 || frame?.length !== MAGIC.length) return null
+  return MAGIC.every((byte, index) => index === 0 || frame[index] === byte) ? frame.readUInt8() : null
 }

@@ -28,7 +28,7 @@ export class PasswordFile implements PasswordChecker {
   readonly #warn: Warn
   #fingerprint: string | null = null
   #lines = new ParsedLines()
-  #reportedProblem = ''
+  #reportedWarning: string
   /** The time of the file's last change; null while the file cannot be read. */
   #changedAt: number | null = null
   #lastBatchId = Number.NaN
@@ -36,6 +36,7 @@ export class PasswordFile implements PasswordChecker {
   constructor(source: PasswordFileSource, warn: Warn) {
     this.#source = source
     this.#warn = warn
+    this.#reportedWarning = source.reportedWarning ?? ''
     // Deferred, because a file with a million users would block the caller for a second
     setImmediate(() => this.#refresh())
   }
@@ -67,23 +68,43 @@ export class PasswordFile implements PasswordChecker {
       if (fingerprint === this.#fingerprint) return
       this.#fingerprint = fingerprint
       this.#changedAt = Number(stats.ctimeMs)
-      this.#lines = this.#lines.update(normalizeText(readRegularFile(this.#source)))
-      this.#warnIfNew(String(this.#lines.problems), ', ')
+      this.#lines = this.#lines.update(
+        normalizeText(useRegularFile(this.#source, (descriptor) => readFileSync(descriptor))),
+      )
+      const problems = String(this.#lines.problems)
+      this.#warnIfNew(problems && `${describeFile(this.#source)}, ${problems}`)
     } catch (error) {
       this.#fingerprint = null
       this.#lines = new ParsedLines()
       this.#changedAt = null
-      const { message } = this.#source.mayBeSecret ? hiddenPathError(error as Error) : (error as Error)
-      this.#warnIfNew(`no user can connect: ${message}`, ': ')
+      this.#warnIfNew(describeUnreadable(this.#source, error as Error))
     }
   }
 
-  /** Warns of a problem, unless it is the same as the previous one. */
-  #warnIfNew(problem: string, separator: string): void {
-    if (problem !== '' && problem !== this.#reportedProblem)
-      this.#warn(`Passwords in '${this.#source.mayBeSecret ? '…' : this.#source.file}'${separator}${problem}`)
-    this.#reportedProblem = problem
+  /** Emits a warning, unless it is empty, or the same as the previous one. */
+  #warnIfNew(warning: string): void {
+    if (warning !== '' && warning !== this.#reportedWarning) this.#warn(warning)
+    this.#reportedWarning = warning
   }
+}
+
+/** Returns the warning that a {@link PasswordFile} would emit if the file cannot be opened. */
+export function findPasswordFileWarning(source: PasswordFileSource): string | undefined {
+  try {
+    statSync(source.file)
+    return useRegularFile(source, () => undefined)
+  } catch (error) {
+    return describeUnreadable(source, error as Error)
+  }
+}
+
+function describeUnreadable(source: PasswordFileSource, error: Error): string {
+  const { message } = source.mayBeSecret ? hiddenPathError(error) : error
+  return `${describeFile(source)}: no user can connect: ${message}`
+}
+
+function describeFile({ file, mayBeSecret }: PasswordFileSource): string {
+  return `Passwords in '${mayBeSecret ? '…' : file}'`
 }
 
 /**
@@ -129,14 +150,17 @@ export function hiddenPathError(cause: NodeJS.ErrnoException): CzmqError {
   return new CzmqError(code, message, { syscall: 'open', ...errnoOf(cause) })
 }
 
-/** Reads a regular file. Reading a pipe or a device might never end, and would block all authentication. */
-function readRegularFile({ file, refuseExposed }: PasswordFileSource): Buffer {
+/** Opens a regular file for `use`. Reading a pipe or a device might never end, and would block all authentication. */
+function useRegularFile<Result>(
+  { file, refuseExposed }: PasswordFileSource,
+  use: (descriptor: number) => Result,
+): Result {
   const descriptor = openSync(file, READ_FLAGS)
   try {
     const found = fstatSync(descriptor)
     requirePasswordFile(file, found)
     if (refuseExposed) refuseExposedFile(file, found.mode, SECRETS_DESCRIPTION)
-    return readFileSync(descriptor)
+    return use(descriptor)
   } finally {
     closeSync(descriptor)
   }

@@ -133,7 +133,7 @@ describeWith('chromium', hasBrowser, "the dashboard's calls", function () {
   })
 
   it('send a file together with other arguments', async () => {
-    const upload = (name: string, bytes: Uint8Array, copies = 1) => `${name} ${bytes.length} ${copies}`
+    const upload = (name: string, bytes: Uint8Array, reprints = 1) => `${name} ${bytes.length} ${reprints}`
     const methods = { upload: { attachments: ['bytes', null] as [string, null] } }
     ;(await start('/1', { upload })).provide('com.foo.declared', { upload }, { methods })
     const file = join(folder(), 'logo.png')
@@ -143,12 +143,12 @@ describeWith('chromium', hasBrowser, "the dashboard's calls", function () {
       await open(`#/calls?interface=${name}`)
       await page.locator('[value=File]').click()
       await page.locator('[data-argument=name]').fill('a&b')
-      await page.locator('[data-argument=copies]').fill('2')
+      await page.locator('[data-argument=reprints]').fill('2')
       await waitForText(page, 'label', /^The file's content is sent as bytes$/)
       await (await page.$('input[type=file]'))?.uploadFile(file)
       await submit()
       await waitForText(page, '.result pre', /^"a&b 3 2"$/)
-      await waitForText(page, '.curl pre', /upload\?name=a%26b&copies=2'.*--data-binary/s)
+      await waitForText(page, '.curl pre', /upload\?name=a%26b&reprints=2'.*--data-binary/s)
     }
     await checkAccessible(page)
   })

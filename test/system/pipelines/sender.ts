@@ -3,7 +3,7 @@
 import { once } from 'node:events'
 import { writeSync } from 'node:fs'
 import { isMainThread, parentPort, Worker } from 'node:worker_threads'
-import { Context, Dealer, Pair, Push, zctx, zmq, zsocket } from '../../../src/index.ts'
+import { Context, Dealer, Pair, Push, Socket, zctx, zmq, zsocket } from '../../../src/index.ts'
 import { heartbeatsOf, type Job } from './plan.ts'
 
 interface Sender {
@@ -26,7 +26,7 @@ function open(): Sender {
   const handle = zsocket.new(context, type)
   const close = (): void => handle.destroy()
   const closeContext = job.level === 'zctx' ? () => zctx.destroy(context) : close
-  return { socket: Class.from(handle), close, closeContext }
+  return { socket: Socket.from(handle) as Sender['socket'], close, closeContext }
 }
 
 async function send(): Promise<Sender> {

@@ -49,14 +49,14 @@ describe('during a call that is sent in parts', () => {
 
   it('other methods pass until a small call of its method waits, and then all calls keep their order', async () => {
     const { editor } = await connect()
-    await Promise.all([
+    const calls = [
       editor.save('large', LARGE),
       editor.load('passing'),
       editor.save('small'),
       editor.load('call'),
-      oneway(editor).load('one-way'),
-      batch(editor, (each) => [each.load('batch')]),
-    ])
+    ]
+    oneway(editor).load('one-way')
+    await Promise.all([...calls, batch(editor, (each) => [each.load('batch')])])
     assert.deepEqual(made, ['passing', 'large', 'small', 'call', 'one-way', 'batch'])
   })
 

@@ -98,6 +98,15 @@ describeOnLinux('libczmq', () => {
     assert.match(text, /CZMQ_LIBRARY/)
   })
 
+  it('leaves no handle and no unconfigured addon behind if it is missing', async () => {
+    const program = `import { liveHandles, zctx, zmq, zsocket, zstr } from '$src/index.ts'
+      process.env.CZMQ_LIBRARY = '/absent.so'
+      for (const _ of [1, 2]) try { zctx.new() } catch (error) { console.log(error.code, liveHandles()) }
+      process.env.CZMQ_LIBRARY = ${JSON.stringify(libraryFile())}
+      console.log(zstr.recvNowait(zsocket.new(zctx.new(), zmq.PULL)))`
+    assert.equal(await print(program), 'ERR_CZMQ_LIBRARY 0\nERR_CZMQ_LIBRARY 0\nnull\n')
+  })
+
   it('is searched for again after a failure', async () => {
     const program = `import { C } from '$src/raw/index.ts'
       process.env.CZMQ_LIBRARY = '/absent.so'

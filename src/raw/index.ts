@@ -5,6 +5,7 @@ import { type ComposedFunctions, compositionOf, isComposed } from './compat/inde
 import type { NativeFunctions } from './generated/index.ts'
 import { interruptProperty } from './io/interrupts.ts'
 import { type DataSymbols, dataSymbols } from './library/data-symbols.ts'
+import { library } from './library/library.ts'
 import type { Pointer } from './types.ts'
 
 /** Every function of libczmq and libzmq, and those of CZMQ 2 and 3 that libczmq 4 dropped. */
@@ -49,7 +50,11 @@ function bindOnAccess(_: object, name: string | symbol): Callable | undefined {
 
 function bindByName(name: string): Callable | undefined {
   const composition = compositionOf(name)
-  if (composition) return composition.compose
+  if (composition) {
+    // Report a missing library at the first call, even if that call does not need it yet
+    library()
+    return composition.compose
+  }
   if (isDeclared(name)) return bindDeclared(name)
   if (isLibc(name)) return bindLibc(name)
   return undefined

@@ -54,6 +54,21 @@ export const MESSAGES: Rows = {
       c: () => C.zframe_meta(raw, 'User-Id'),
     }
   },
+  'zframe: setRoutingId, routingId, setGroup, group': () => {
+    const [frame, raw] = newFrame()
+    return {
+      namespace: () => {
+        zframe.setRoutingId(frame, zframe.routingId(frame))
+        zframe.setGroup(frame, 'a')
+        zframe.group(frame)
+      },
+      c: () => {
+        C.zframe_set_routing_id(raw, C.zframe_routing_id(raw))
+        C.zframe_set_group(raw, 'a')
+        C.zframe_group(raw)
+      },
+    }
+  },
   'zframe: reset': () => {
     const [frame, raw] = newFrame()
     return {
@@ -115,6 +130,13 @@ export const MESSAGES: Rows = {
         C.zmsg_is(raw)
         C.zmsg_eq(raw, raw)
       },
+    }
+  },
+  'zmsg: setRoutingId, routingId': () => {
+    const [message, raw] = newMessage()
+    return {
+      namespace: () => zmsg.setRoutingId(message, zmsg.routingId(message)),
+      c: () => C.zmsg_set_routing_id(raw, C.zmsg_routing_id(raw)),
     }
   },
   'zmsg: pushstr, popstr': () => {

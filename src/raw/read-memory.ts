@@ -1,5 +1,5 @@
 import { constants } from 'node:buffer'
-import { invalidType, outOfRange } from '../common/errors.ts'
+import { advisePointer, invalidType, outOfRange } from '../common/errors.ts'
 import { copyBytes, copyString } from './binding/memory.ts'
 import { isPointer } from './binding/parameters.ts'
 import { koffi } from './library/koffi.ts'
@@ -48,6 +48,7 @@ export function readPointer<Name extends string = 'void'>(pointer: Pointer): Poi
 }
 
 function checkPointer(pointer: Pointer | null): Pointer {
-  if (!isPointer(pointer)) throw invalidType('pointer', 'a C pointer (a bigint)', pointer)
+  if (!isPointer(pointer))
+    throw invalidType('pointer', `a C pointer (a bigint)${advisePointer(pointer)}`, pointer)
   return pointer as Pointer
 }

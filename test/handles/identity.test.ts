@@ -1,6 +1,20 @@
 import assert from 'node:assert/strict'
 import { inspect } from 'node:util'
-import { C, types, zcert, zchunk, zconfig, zctx, zframe, zmq, zmsg, zsocket, zstr } from '../../src/index.ts'
+import {
+  C,
+  readBytes,
+  types,
+  zcert,
+  zchunk,
+  zconfig,
+  zctx,
+  zframe,
+  zmq,
+  zmsg,
+  zsock,
+  zsocket,
+  zstr,
+} from '../../src/index.ts'
 
 function messageOf(...strings: string[]): zmsg.Zmsg {
   const message = zmsg.new()
@@ -124,6 +138,14 @@ describe('a handle in an error message', () => {
     }
     assert.throws(() => C.zframe_size(frame as never), expected)
     assert.throws(() => C.zframe_destroy([frame as never]), expected)
+    assert.throws(() => readBytes(frame as never, 1), expected)
     assert.equal(C.zframe_size(frame.pointer as never), 3)
+  })
+
+  it('is resolved for a poll item of C, which the error advises', () => {
+    using socket = zsock.newPull()
+    const item = { socket: socket as never, fd: 0, events: zmq.POLLIN, revents: 0 }
+    assert.throws(() => C.zmq_poll([item], 1, 0), { message: /zsock\.resolve\(handle\)/ })
+    assert.equal(C.zmq_poll([{ ...item, socket: zsock.resolve(socket) }], 1, 0), 0)
   })
 })

@@ -196,6 +196,13 @@ function isPollItem(value: unknown): boolean {
   return hasSource && isNumber(events)
 }
 
+/** Returns the advice for a poll item whose socket is a handle. The `pointer` of a `zsock` would not do. */
+function adviseSocket(item: unknown): string {
+  if (typeof item !== 'object' || item === null || types.isProxy(item)) return ''
+  const socket: unknown = Object.getOwnPropertyDescriptor(item, 'socket')?.value
+  return advisePointer(socket) && '; for a handle, the socket is zsock.resolve(handle)'
+}
+
 function throwInvalidArgument({ name, type }: Pick<Parameter, 'name' | 'type'>, value: unknown): never {
   const plain = type > NULLABLE ? type - NULLABLE : type
   if (plain === SIZE && isNumber(value)) throw outOfRange(name, 'a non-negative size', value)
@@ -210,13 +217,13 @@ function throwInvalidArgument({ name, type }: Pick<Parameter, 'name' | 'type'>, 
     const index = value.findIndex((each) => !isPollItem(each))
     throw invalidType(
       `${name}[${index}]`,
-      'an item to poll, with events and with a socket or an fd',
+      `an item to poll, with events and with a socket or an fd${adviseSocket(value[index])}`,
       value[index],
     )
   }
 
   const expected = `${TYPE_DESCRIPTIONS[plain]}${type > NULLABLE ? ', or null' : ''}`
-  throw invalidType(name, expected + advisePointer(value), value)
+  throw invalidType(name, expected + (advisePointer(value) || adviseSocket(value)), value)
 }
 
 /** Throws if C would read or write past the end of a buffer. */

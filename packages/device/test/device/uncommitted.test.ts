@@ -57,6 +57,8 @@ describe('save() rejects, and sends nothing, after', () =>
       'a commit that has failed': ['cisco-xr', ['configure', 'line', 'commit label bad']],
       'a text whose commit has failed': ['cisco-xr', ['configure\nline\ncommit label bad']],
       'a text that has stopped before its commit': ['cisco-xr', ['configure\nline\nbogus\ncommit']],
+      'a line for the top level': ['junos', ['configure', 'edit system', 'top set snmp location lab']],
+      'a line for a higher level': ['junos', ['configure', 'edit system ntp', 'up 1 delete syslog']],
       'a mere check': ['junos', ['configure', 'line', 'commit check']],
       'leaving the mode on PAN-OS': ['panos', ['configure', 'line', (host) => host.enter('exec')]],
       'a text that leaves the mode on PAN-OS': ['panos', ['configure\nline\nexit']],
@@ -76,6 +78,11 @@ describe('save() resolves after', () =>
       'a commit on VyOS': ['vyos', ['configure', 'line', 'commit', 'compare'], ['save']],
       'the commit of configure()': ['cisco-xr', ['configure', 'line', (host) => host.configure('next')]],
       'a discard': ['junos', ['configure', 'line', 'rollback 0']],
+      'a discard without its number': ['junos', ['configure', 'line', 'rollback', 'exit']],
+      'a commit or a move from a lower level': [
+        'junos',
+        ['configure', 'line', 'top commit', 'up 2', 'top edit a'],
+      ],
       'a refused line': ['cisco-xr', ['config', 'bogus']],
       'lines that change nothing': [
         'junos',

@@ -68,6 +68,7 @@ describe('curveServer and curveClient with handles', () => {
         const rejection = new Promise((resolve) => stranger.events.on('handshake:error:auth', resolve))
         stranger.connect(`tcp://127.0.0.1:${port}`)
         await rejection
+        stranger.events.close()
       })
       await until(() => authenticator.counters.refused > 0)
     })

@@ -127,6 +127,8 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
     if (this.#waiters.size > 0) {
       const remove = (): void => {
         this.#waiters.remove(waiter)
+        if (this.#waiters.size === 0)
+          for (const { socket } of this.#watching) internals(socket).receiver.onGiveUp()
         this.#scheduleUnwatch()
       }
       waiter.armTimeoutAndSignal(timeout, this.#options?.signal, remove, this.#operation)

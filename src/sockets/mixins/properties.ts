@@ -68,6 +68,9 @@ function define(prototype: Socket, name: string, property: OptionProperty): void
 
 function readOption(socket: Socket, name: string, property: OptionProperty): OptionValue {
   const pointer = requireOpenPointer(socket)
+  const hidden =
+    property === generalProperties.linger && internals(socket).receiver.requestLinger?.hiddenValue
+  if (hidden) return hidden
   if (!isWriteOnly(property.option)) return read(pointer, name, property)
   return writeOnlyValues.get(socket)?.get(property) ?? initialValue(property)
 }
@@ -133,7 +136,8 @@ function rememberValue(socket: Socket, property: OptionProperty, value: OptionVa
 
 /** Applies a changed option to the socket's sender and receiver. */
 function applyToQueues(socket: Socket, property: OptionProperty): void {
-  const { core, sender } = internals(socket)
+  const { core, sender, receiver } = internals(socket)
+  if (property === generalProperties.linger) receiver.requestLinger?.onChosen()
   if (property === classProperties.sendTimeout || property === classProperties.receiveTimeout)
     core.forgetTimeouts()
   else if (property === classProperties.conflate) sender.writer.resetMultipartCheck()

@@ -7,26 +7,26 @@ export interface TransportOptions {
    */
   ipv6: boolean
   /**
-   * Whether TCP probes idle connections: 0 no, 1 yes, -1 (the default) uses the system's setting.
+   * Whether TCP probes idle connections: 0 no, -1 (the default) yes. With 1, the defaults of the next three
+   * options are the system's.
    *
    * C: `ZMQ_TCP_KEEPALIVE`
    */
   tcpKeepalive: number
   /**
-   * How many probes may go unanswered, from 1 to 127; -1 (the default) uses the system's setting.
+   * How many probes may go unanswered, from 1 to 127; -1 (the default) means 15.
    *
    * C: `ZMQ_TCP_KEEPALIVE_CNT`
    */
   tcpKeepaliveCount: number
   /**
-   * How long a connection is idle before it is probed, in seconds from 1 to 32767; -1 (the default) uses the
-   * system's setting.
+   * How long a connection is idle before it is probed, in seconds from 1 to 32767; -1 (the default) means 60.
    *
    * C: `ZMQ_TCP_KEEPALIVE_IDLE`
    */
   tcpKeepaliveIdle: number
   /**
-   * The time between probes, in seconds from 1 to 32767; -1 (the default) uses the system's setting.
+   * The time between probes, in seconds from 1 to 32767; -1 (the default) means 60.
    *
    * C: `ZMQ_TCP_KEEPALIVE_INTVL`
    */

@@ -51,6 +51,8 @@ s_explain (int cause)
     switch (cause) {
         case ECONNRESET:
             return "their connection ended before the peer had them.";
+        case ECONNABORTED:
+            return "unbind or disconnect ended their connection. A socket that also receives delivers them after close or end.";
         case EACCES:
             return "a handshake was refused. Check that the server allows the client, and that its authenticator is open.";
         case EPROTO:

@@ -3,7 +3,7 @@ import { type AnyHandle, isOwned, onDestroy } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { readLastEndpoint } from '../raw/io/socket-option-access.ts'
 import type { Pointer } from '../raw/types.ts'
-import { forgetAddress } from './attached-addresses.ts'
+import { detach } from './attached-addresses.ts'
 import { markReleased } from './released-endpoints.ts'
 
 /**
@@ -68,8 +68,7 @@ export function checkedUnbind(
   )
   const endpoint = endpoints[index]?.resolved ?? address
   if (index < 0) refuseInprocDisconnect(socket, address)
-  forgetAddress(handle, endpoint)
-  unbind(endpoint)
+  detach(handle, endpoint, () => unbind(endpoint))
   if (index >= 0) {
     endpoints.splice(index, 1)
     markReleased(endpoint)

@@ -1,7 +1,7 @@
 import { endpoint as checkedEndpoint, text } from '../common/arguments.ts'
 import { checkFormat } from '../common/c-arguments.ts'
 import { CzmqError, invalidType, invalidValue } from '../common/errors.ts'
-import { forgetAddress } from '../endpoints/attached-addresses.ts'
+import { detach } from '../endpoints/attached-addresses.ts'
 import { bindFailure, checkBindable, checkedBind, checkedConnect } from '../endpoints/attaching.ts'
 import { checkedUnbind } from '../endpoints/bound-endpoints.ts'
 import { failure } from '../guards/failure.ts'
@@ -171,9 +171,10 @@ export function disconnect(self: Zsock, address: string, ...extra: unknown[]): v
   const pointer = zsockPointer(self)
   const checked = checkedEndpoint('address', address)
   refuseDisconnect(socketOf(self, 'self'), checked)
-  forgetAddress(self, checked)
-  if (C.zsock_disconnect(pointer, '%s', checked) === -1)
-    throw failure('zsock_disconnect', { address: checked })
+  detach(self, checked, () => {
+    if (C.zsock_disconnect(pointer, '%s', checked) === -1)
+      throw failure('zsock_disconnect', { address: checked })
+  })
 }
 
 /**

@@ -56,7 +56,7 @@ export function descriptorCount(): number {
 /** Whether this process has loaded libczmq. */
 export function isLibraryLoaded(): boolean {
   if (isWindows) return bindKernel32('intptr_t GetModuleHandleA(str)')('czmq.node') !== 0
-  return /libczmq|native-[\w-]+\/czmq\.node/.test(readFileSync('/proc/self/maps', 'utf8'))
+  return /libczmq|(native-|prebuilds\/)[\w-]+\/czmq\.node/.test(readFileSync('/proc/self/maps', 'utf8'))
 }
 
 /**

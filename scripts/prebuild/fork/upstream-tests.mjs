@@ -21,13 +21,6 @@ const OMITTED_PROGRAMS = new Map([
   [/_ppoll_/, 'our build lacks zmq_ppoll'],
   [/_cap_net_admin$/, 'it needs capsh and sudo'],
 ])
-/**
- * The cases that our patches contradict, each with the reason.
- *
- * @type {Map<string, string>}
- */
-const EXPECTED_FAILURES = new Map([])
-
 const SUPPORT_FILES = [
   'zeromq3/external/unity/unity.c',
   ...['', '_monitoring', '_security', '_unity'].map((name) => `zeromq3/tests/testutil${name}.cpp`),
@@ -149,12 +142,8 @@ function runProgram({ folder }, name, total) {
  * @returns {keyof Counts}
  */
 function judge(title, result, message) {
-  const expectation = EXPECTED_FAILURES.get(title)
   if (result === 'PASS') return 'passed'
-  if (result === 'FAIL' && !expectation) {
-    console.log(`failed: ${title}: ${message}`)
-    return 'failed'
-  }
-  console.log(`skipped: ${title}: ${expectation ?? message}`)
-  return 'skipped'
+  const outcome = result === 'FAIL' ? 'failed' : 'skipped'
+  console.log(`${outcome}: ${title}: ${message}`)
+  return outcome
 }

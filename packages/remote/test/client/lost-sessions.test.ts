@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict'
 import { setImmediate } from 'node:timers/promises'
 import { type Context, current, type Daemon, type DaemonOptions, SessionExpired } from '../../src/index.ts'
-import { useFixtures } from '../helpers/fixtures.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
 
 describe('after a lost session', () => {
   const { daemon: start, context } = useFixtures()
   let orders: string[]
   const service = {
     choose: (): void => void current().session.set('currency', 'EUR'),
+    currency: (): unknown => current().session.get('currency'),
     order: (item: string): number => orders.push(`${item} ${current().session.get('currency') ?? 'USD'}`),
   }
 
@@ -61,5 +62,34 @@ describe('after a lost session', () => {
     com.use((_, next) => next().catch(() => shop.choose().then(next)))
     await Promise.all(['a', 'b'].map((item) => shop.order(item)))
     assert.deepEqual(orders.sort(), ['a EUR', 'b EUR'])
+  })
+
+  for (const isShared of [false, true])
+    it(`a hook can begin a new session before its call${isShared ? ', once for several calls' : ''}`, async () => {
+      const com = context()
+      const shop = await connect(com)
+      const prepare = (): Promise<unknown> => shop.currency().catch(() => shop.choose())
+      let shared: Promise<unknown> | undefined
+      com.use(async ({ method }, next) => {
+        if (method !== 'order') return next()
+        if (isShared) shared ??= prepare()
+        await (shared ?? prepare())
+        return next()
+      })
+      await Promise.all(['a', 'b'].map((item) => shop.order(item)))
+      assert.deepEqual(orders.sort(), ['a EUR', 'b EUR'])
+    })
+
+  it('a call that waits in a hook fails, although the program has begun a new session meanwhile', async () => {
+    const com = context()
+    const shop = await connect(com)
+    const gate = deferred()
+    com.use(({ args }, next) => (String(args) === 'b' ? gate.promise.then(next) : next()))
+    const delayed = shop.order('b')
+    await assert.rejects(shop.order('a'), SessionExpired)
+    await shop.choose()
+    gate.resolve()
+    await assert.rejects(delayed, SessionExpired)
+    assert.deepEqual(orders, [])
   })
 })

@@ -55,8 +55,11 @@ export class RemoteSenders {
 
   async checkExit(): Promise<void> {
     await this.#expect(() => this.#status !== null, 'the sender does not exit')
-    for (const cell of this.#cells) cell.check(this.#status === 0, `the sender ends with ${this.#status}`)
-    if (this.#status !== 0) console.error(this.#stderr)
+    // A rejected sender loses its messages
+    const expected = /a handshake was refused.*fails the process/.test(this.#stderr) ? 1 : 0
+    for (const cell of this.#cells)
+      cell.check(this.#status === expected, `the sender ends with ${this.#status}`)
+    if (this.#status !== expected) console.error(this.#stderr)
     this.#child.kill('SIGKILL')
   }
 

@@ -60,6 +60,16 @@ describe('after a session has ended', () => {
     },
   )
 
+  itNeeding(['script'], 'the error names the directory if that is lost with the variables', async () => {
+    await using host = device('local:///bin/sh')
+    const home = await host('pwd')
+    await host('cd /usr')
+    await host('KEPT=1')
+    await rejects(host('cat', { timeout: 50 }), { name: 'Timeout' })
+    await rejects(host('pwd'), { ...LOST_VARIABLES, message: /lost the shell's variables and directory\./ })
+    equal(await host('pwd'), home)
+  })
+
   itNeeding(['script'], 'open() accepts the loss of the variables', async () => {
     await using host = device('local:///bin/sh')
     await host('export KEPT=1')

@@ -12,7 +12,7 @@
 // time to its tag, which is shorter.
 
 import { types } from 'node:util'
-import { deflateSync, inflateSync } from 'node:zlib'
+import { constants, deflateSync, inflateSync } from 'node:zlib'
 import { type Column, isMissing } from './columns.ts'
 
 /** From coarse to fine. */
@@ -160,7 +160,9 @@ function deflateRests(rests: Float64Array): string {
 
 function inflateRests(deflated: string, length: number): Float64Array {
   const rests = new Float64Array(length)
-  const bytes = inflateSync(Buffer.from(deflated, 'base64'), { maxOutputLength: rests.byteLength })
+  // One chunk takes a third of the time of many small ones
+  const sizes = { maxOutputLength: rests.byteLength, chunkSize: rests.byteLength + constants.Z_MIN_CHUNK }
+  const bytes = inflateSync(Buffer.from(deflated, 'base64'), sizes)
   new Uint8Array(rests.buffer).set(bytes)
   return rests
 }

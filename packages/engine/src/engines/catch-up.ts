@@ -9,7 +9,7 @@ import { getTaskQueue } from './engine.ts'
 /**
  * Rejects if a call fails.
  *
- * @param join called directly after the last call, because `each` would miss the engines during any wait
+ * @param join called directly after the last call is sent, because `each` would miss the engines during any wait
  */
 export async function catchUp(
   engineQueues: readonly EngineQueue[],
@@ -18,14 +18,22 @@ export async function catchUp(
 ): Promise<void> {
   for (;;) {
     const calls = missed.replay()
+    const subjects = new Set<string>()
+    let replies: Promise<unknown> = Promise.resolve()
     let step = calls.next()
     for (; !step.done; step = calls.next()) {
       const call = step.value
-      await Promise.all(engineQueues.map((engineQueue) => repeat(engineQueue, call)))
+      replies = Promise.all([replies, ...engineQueues.map((engineQueue) => repeat(engineQueue, call))])
+      // Wait only for the first value of each variable, or a slow host would never catch up with a loop that sets it.
+      // Later values still precede all tasks
+      if (!subjects.has(call.subject)) await replies
+      subjects.add(call.subject)
     }
 
     const isUpToDate = step.value
-    if (isUpToDate) return join()
+    if (isUpToDate) join()
+    await replies
+    if (isUpToDate) return
     await Promise.all(engineQueues.map((engineQueue) => engineQueue.restart()))
   }
 }

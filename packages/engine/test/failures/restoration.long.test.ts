@@ -29,6 +29,18 @@ function setup(): void {
   }
 }
 
+/** Setting `rate` takes a while, if the file `slow` existed when the process started. */
+function setupSlowly(): void {
+  Object.assign(globalThis, { rate: 1 })
+  if (!process.getBuiltinModule('node:fs').existsSync('slow')) return
+
+  const { defineProperty } = Object
+  Object.defineProperty = (target, name, descriptor) => {
+    if (name === 'rate') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 500)
+    return defineProperty(target, name, descriptor)
+  }
+}
+
 const getRate = () => Reflect.get(globalThis, 'rate') as unknown
 const crash = (engine: Engine) =>
   rejects(
@@ -185,6 +197,20 @@ describe('a new process', () => {
       deepEqual(await getState(), [{ rate: 2, other: 3 }, 2])
       await crash(later)
       deepEqual(await getState(), [{ rate: 2, other: 3 }, 2])
+    })
+
+    it('joins although the program sets a value more often than the host can receive it', async () => {
+      const { engines, addHost } = await findFirst({ setup: setupSlowly })
+      create('slow')
+      await addHost()
+      let rate = 1
+      await until(async () => {
+        await engines.each.set({ rate: ++rate })
+        return engines.length === 2
+      })
+      deepEqual(await engines.slice(1).map(getRate, [1]).toArray(), [rate])
+      await crash(engines.at(1) as Engine)
+      deepEqual(await listValues(engines), [rate, rate])
     })
 
     it('gets the calls of an `each` that the program has kept', async () => {

@@ -20,6 +20,16 @@ const SETUP = `import { zauth, zcert, zctx, zmonitor, zmq, zsock } from '$src/in
 const WRONG_KEY = "connect('*', worker)"
 const MISSING_DIRECTORY = "connect('/nonexistent/allowed', service)"
 
+async function stderrUntilClientWarns(mistake: string): Promise<string> {
+  const { stderr } = await runCode(`${SETUP}\n${mistake}\nzsock.recv(client, 's')`, {
+    onStart: (child) =>
+      child.stderr?.on('data', (chunk) => {
+        if (String(chunk).includes('CZMQ_HANDSHAKE')) child.kill('SIGKILL')
+      }),
+  })
+  return stderr
+}
+
 describe('a CURVE client of the namespaces', () => {
   it('reports a wrong server key to a monitor that listens to ALL', async () => {
     const { stdout } = await runCode(`${SETUP}
@@ -43,15 +53,13 @@ describe('a CURVE client of the namespaces', () => {
     assert.equal(stdout, 'DISCONNECTED\n')
   })
 
-  it('warns about a wrong server key or a missing directory, while a blocked server prints nothing', async function () {
+  it('warns about a wrong server key or a missing directory, which a blocked server reports first', async function () {
     this.timeout(120_000)
-    const results = await Promise.all(
-      [WRONG_KEY, MISSING_DIRECTORY].map((mistake) =>
-        runCode(`${SETUP}\n${mistake}\nzsock.recv(client, 's')`, {
-          onStart: (child) => child.stderr?.once('data', () => child.kill('SIGKILL')),
-        }),
-      ),
-    )
-    for (const { stderr } of results) assert.match(stderr, /^czmq: \[CZMQ_HANDSHAKE\].* for 20 s/)
+    const [wrongKey, missingDirectory] = await Promise.all([
+      stderrUntilClientWarns(WRONG_KEY),
+      stderrUntilClientWarns(MISSING_DIRECTORY),
+    ])
+    assert.match(wrongKey, /^czmq: \[CZMQ_HANDSHAKE\].* for 20 s/)
+    assert.match(missingDirectory, /\[CZMQ_AUTHENTICATION\].*\nczmq: \[CZMQ_HANDSHAKE\].* for 20 s/s)
   })
 })

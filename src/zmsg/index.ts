@@ -43,5 +43,5 @@ export {
   signal,
   size,
 } from './message.ts'
-export { fprint, print } from './print.ts'
+export { dump, fprint, print } from './print.ts'
 export { recv, recvNowait, send, sendm } from './transfer.ts'

@@ -1,3 +1,4 @@
+import { writeToStderr } from '../common/stderr.ts'
 import { describeFrame, listFrames } from '../handles/frame-content.ts'
 import type { Zmsg } from '../handles/message-kinds.ts'
 import { checkOutput, log, type Output } from '../zframe/print.ts'
@@ -25,4 +26,14 @@ export function print(self: Zmsg): void {
 export function fprint(self: Zmsg, file: Output): void {
   const shown = listFrames(pointer(self)).slice(0, MAX_PRINTED_FRAMES).map(describeFrame)
   checkOutput(file).write([SEPARATOR_LINE, ...shown, ''].join('\n'))
+}
+
+/**
+ * Writes a message to stderr as {@link fprint} does, or `NULL` for `null`.
+ *
+ * C: `zmsg_dump`
+ */
+export function dump(self: Zmsg | null): void {
+  if (self === null) writeToStderr('NULL\n')
+  else fprint(self, { write: writeToStderr })
 }

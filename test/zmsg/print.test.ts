@@ -26,6 +26,25 @@ describe('zmsg.fprint', () => {
   })
 })
 
+describe('zmsg.dump', () => {
+  it('writes a message or null to stderr, as C does', async () => {
+    const { code, stdout, stderr } = await runCode(
+      `import * as zmsg from '$src/zmsg/index.ts'
+       const message = zmsg.new()
+       zmsg.addstr(message, 'MDPC01')
+       zmsg.addstr(message, '%s%n')
+       zmsg.dump(message)
+       zmsg.dump(null)
+       zmsg.destroy(message)`,
+    )
+    using message = messageOf('MDPC01', '%s%n')
+    assert.deepEqual(
+      { code, stdout, stderr },
+      { code: 0, stdout: '', stderr: `${referenceText(message)}NULL\n` },
+    )
+  })
+})
+
 describe('zmsg.print', () => {
   it("writes to CZMQ's log, and treats nothing as a format string", async () => {
     const outcome = await runCode(

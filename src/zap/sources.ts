@@ -9,7 +9,11 @@ import { text } from '../common/arguments.ts'
 import { invalidType, invalidValue } from '../common/errors.ts'
 import { fileFailure, isVisiblePath } from '../common/files.ts'
 import { parseRange } from '../common/ip.ts'
+import { isHandle } from '../handles/handle.ts'
 import type { KeySource, PasswordFileSource, PasswordSource } from '../raw/threads/zap-commands.ts'
+import { pointer, readMetadata } from '../zcert/content.ts'
+import { publicTxt } from '../zcert/keys.ts'
+import { type Zcert, zcertKind } from '../zcert/kind.ts'
 import { hiddenPathError, requirePasswordFile, SECRETS_DESCRIPTION } from './password-file.ts'
 
 /** The allowed PLAIN users: a file with `user=password` lines, or passwords by user name. */
@@ -102,10 +106,16 @@ export function keySource(name: string, value: unknown): KeySource {
   for (const each of checkIterable(name, value)) {
     refusePromise(name, each)
     if (typeof each === 'string') keys.set(checkPublicKey(name, each), new Map())
+    else if (isHandle(zcertKind, each)) addClient(name, clientOf(each), keys)
     else if (typeof each === 'object' && each !== null) addClient(name, each as Partial<KnownClient>, keys)
     else throw invalidType(name, 'public keys, or objects that have one', each)
   }
   return { keys }
+}
+
+/** Returns the public key and the metadata of a certificate. */
+export function clientOf(certificate: Zcert): KnownClient {
+  return { publicKey: publicTxt(certificate), metadata: readMetadata(pointer(certificate)) }
 }
 
 /**

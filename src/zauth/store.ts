@@ -1,6 +1,6 @@
 import { isHandle } from '../handles/handle.ts'
-import type { KnownClient } from '../zap/sources.ts'
-import { destroy, meta, metaKeys, publicTxt, type Zcert } from '../zcert/index.ts'
+import { clientOf, type KnownClient } from '../zap/sources.ts'
+import { destroy, type Zcert } from '../zcert/index.ts'
 import { certs, type Zcertstore } from '../zcertstore/index.ts'
 import { zcertstoreKind } from '../zcertstore/kind.ts'
 
@@ -15,8 +15,7 @@ export function listClients(store: Zcertstore): KnownClient[] {
 
 /** Converts a certificate to a client entry, and destroys the certificate. */
 function toClient(certificate: Zcert): KnownClient {
-  const metadata = metaKeys(certificate).map((key): [string, string] => [key, meta(certificate, key) ?? ''])
-  const client = { publicKey: publicTxt(certificate), metadata }
+  const client = clientOf(certificate)
   destroy(certificate)
   return client
 }

@@ -74,6 +74,15 @@ describe('curveServer and curveClient with handles', () => {
     })
   }
 
+  it('allow a client by its zcert, with its metadata', () => {
+    zcert.setMeta(ada, 'Name', 'Ada')
+    const server = makers.zsocket()
+    stack.use(curveServer(server, { certificate: service, allow: [ada] }))
+    zstr.send(connect(bind(server), ada), 'hello')
+    using frame = zframe.recv(server) ?? assert.fail()
+    assert.equal(zframe.meta(frame, 'Name'), 'Ada')
+  })
+
   it('keep the authenticator although the program has dropped it', async () => {
     const server = zsocket.new(stack.use(zctx.new()), zmq.PULL)
     const reference = new WeakRef(curveServer(server, { certificate: service, allow: '*' }))

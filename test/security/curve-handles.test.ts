@@ -118,7 +118,7 @@ describe('curveServer and curveClient with handles', () => {
     const context = stack.use(zctx.new())
     zauth.new(context)
     const server = zsocket.new(context, zmq.PULL)
-    assert.throws(() => secure(server), { code: 'EADDRINUSE' })
+    assert.throws(() => secure(server), { code: 'EADDRINUSE', message: /needs no zauth\.new/ })
     assert.equal(zsocket.mechanism(server), zmq.NULL)
   })
 

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { LOSS_CODE } from '../../helpers/losses.ts'
 import { type Fault, UnsupportedFault } from './fault.ts'
 import { Peer } from './peer.ts'
 
@@ -58,7 +59,8 @@ async function run(): Promise<string> {
       args: [clock, join(folder, 'certificates')],
       env,
     })
-    assert.equal(await peer.end(), 0)
+    // The terminated worker loses its message
+    assert.equal(await peer.end(), LOSS_CODE)
     const seen = readings(peer.lines)
     assert.deepEqual(seen.get('the clock')?.map(Number), [DAY_SECONDS, -DAY_SECONDS])
     for (const [what, holds] of Object.entries(expected)) {

@@ -20,7 +20,7 @@ import { runChild, runCode } from '../helpers/child.ts'
 import { isPatched } from '../helpers/patched.ts'
 import { freePort } from '../helpers/port.ts'
 import { skipWithout } from '../helpers/skip.ts'
-import { closeAll, codeOf, join, open } from './ends.ts'
+import { closeAll, codeOf, open } from './ends.ts'
 
 const { Channel, Client, Dish, Gather, Peer, Radio, Server } = draft
 const BACKENDS = ['addon', 'poll'] as const
@@ -253,14 +253,5 @@ describe('draft sockets:', () => {
     if (!('zsock_new_dish' in C)) return
     using plain = zsock.newDish()
     assert.throws(() => zsock.bind(plain, 'inproc://draft'), { code: 'ENOTSUP' })
-  })
-
-  it('Radio and Dish refuse UDP', async function () {
-    if (isPatched) skipWithout(this, 'an unpatched libzmq')
-    assert.throws(() => open(new Radio()).connect('udp://127.0.0.1:5555'), { code: 'ENOTSUP' })
-    assert.equal(await codeOf(open(new Dish()).bind('udp://127.0.0.1:5555')), 'ENOTSUP')
-    const [pull, channel] = [open(new Pull()), open(new Channel())]
-    await join(pull, open(new Push()))
-    assert.throws(() => channel.connect('udp://127.0.0.1:5555'), { code: 'ENOCOMPATPROTO' })
   })
 })

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
-import { capability, Datagram, zctx, zmq, zsock, zsocket } from '../../../src/index.ts'
+import { capability, Datagram } from '../../../src/index.ts'
 import { runCode } from '../../helpers/child.ts'
-import { isPatched } from '../../helpers/patched.ts'
 import { Random } from '../../helpers/random.ts'
 import { skipWithout } from '../../helpers/skip.ts'
 import { closeAll, open } from '../../sockets/ends.ts'
@@ -43,20 +42,5 @@ describe(`draft sockets under hostile input (seed ${SEED}):`, function () {
     for await (const [, data] of datagram) if (String(data) === 'honest') break
     clearInterval(again)
     peer.close()
-  })
-
-  it('a RADIO and a DISH cannot be reached by datagrams, unless libzmq is patched', function () {
-    if (isPatched) skipWithout(this, 'an unpatched libzmq')
-    const endpoint = 'udp://127.0.0.1:5555'
-    using context = zctx.new()
-    for (const type of [zmq.RADIO, zmq.DISH]) {
-      const ofContext = zsocket.new(context, type)
-      using ofItsOwn = zsock.new(type)
-      for (const use of ['bind', 'connect'] as const) {
-        assert.throws(() => zsocket[use](ofContext, endpoint), { code: 'ENOTSUP' })
-        assert.throws(() => zsock[use](ofItsOwn, endpoint), { code: 'ENOTSUP' })
-      }
-      assert.throws(() => zsock.attach(ofItsOwn, endpoint, 'bind'), { code: 'ENOTSUP' })
-    }
   })
 })

@@ -3,8 +3,9 @@ import { once } from 'node:events'
 import { createServer, type Socket } from 'node:net'
 import { join as joinPath } from 'node:path'
 import { buffer } from 'node:stream/consumers'
-import { Context, Dealer, library, Pull, Push } from '../../src/index.ts'
+import { Context, Dealer, Pull, Push } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
+import { isPatched } from '../helpers/patched.ts'
 import { chooseRounds } from '../helpers/rounds.ts'
 import { skipWithout } from '../helpers/skip.ts'
 import * as zmtp from '../system/attacks/zmtp.ts'
@@ -18,8 +19,6 @@ const HANDSHAKE = [zmtp.greeting('NULL', { minor: 1 }), zmtp.command('READY', zm
 const FILLER = Buffer.alloc(7000, 'x')
 const COUNTS = upTo(8).map((each) => 22 + each)
 
-/** Whether libzmq is from a native package, and so has packages/native/patches. */
-const IS_PATCHED = library.path.endsWith('czmq.node')
 const LINGER_MS = 30_000
 
 let context: Context
@@ -106,7 +105,7 @@ describe('a connection over ipc with a full kernel buffer', () => {
 
   it('delivers a small message that is sent just before the socket is closed', async function () {
     // The system's libzmq can lose it
-    if (!IS_PATCHED) skipWithout(this, 'the native package')
+    if (!isPatched) skipWithout(this, 'the patched libzmq')
     for (const [index, count] of [...COUNTS, ...COUNTS, ...COUNTS].entries()) {
       const [socket, peer] = await fillSendBuffer(joinPath(folder(), String(index)), count)
       assert.ok(socket.trySend('the end'))
@@ -131,7 +130,7 @@ describe('a connection over ipc with a full kernel buffer', () => {
 
   it('closes if the peer has disconnected while the receive queue was full', async function () {
     // The system's libzmq waits for the whole linger time
-    if (!IS_PATCHED) skipWithout(this, 'the native package')
+    if (!isPatched) skipWithout(this, 'the patched libzmq')
     const [socket, peer] = await fillSendBuffer(joinPath(folder(), 'socket'), 0)
     peer.write(Buffer.concat(upTo(20).map(() => zmtp.frame('unread'))))
     await ioThreadCaughtUp()

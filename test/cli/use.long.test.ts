@@ -195,7 +195,7 @@ describe('the czmq program', function () {
       await runShell('export CZMQ_LIBRARY=/nope; for o in "" --json; do czmq info $o 2>&1; echo "$? |"; done')
     )
       .split('|\n')
-      .map((each) => each.replace(/czmq: The CZMQ library[\s\S]*its path\.\n(?=1 $)/, 'why\n'))
+      .map((each) => each.replace(/czmq: The CZMQ library[\s\S]*install the system's: .+\n(?=1 $)/, 'why\n'))
     assert.match(text ?? '', /^czmq +\d[\s\S]*^node +\d[\s\S]*^platform +\w+ \w+\nwhy\n1 $/m)
     assert.match(json ?? '', /^\{"czmq":.*"library":null\}\nwhy\n1 $/)
   })

@@ -266,7 +266,8 @@ export const ENDINGS: Readonly<Record<string, Ending>> = {
   },
   'the grace period of the daemon ends': { outcome: LOST, aborts: true, interrupt: closeDaemon },
   'the gateway closes': {
-    outcome: /ConnectionLost|fetch failed|SessionExpired/,
+    // If a body is cut, fetch reports "terminated", and drops what was not read, including the last item
+    outcome: /ConnectionLost|fetch failed|TypeError: terminated|SessionExpired/,
     aborts: true,
     interrupt: ({ client }) => client.gateway?.close(),
     appliesTo: (payload, way) => way.gateway && isTwoWay(payload),

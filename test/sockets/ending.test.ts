@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { setImmediate } from 'node:timers/promises'
 import {
   Certificate,
   Context,
@@ -16,6 +17,7 @@ import {
 import { absentPeer } from '../helpers/absent.ts'
 import { describePatched, isPatched } from '../helpers/patched.ts'
 import { freePort } from '../helpers/port.ts'
+import { failOnUnhandledRejections } from '../helpers/rejections.ts'
 import { describeIf } from '../helpers/skip.ts'
 import { until } from '../helpers/until.ts'
 import { closeAll, codeOf, eventsOf, join, open, upTo } from './ends.ts'
@@ -186,6 +188,22 @@ describePatched('drain', () => {
     await until(() => pull.readable && pull.peers.length === 0)
     await assert.rejects(pull.drain({ timeout: 20 }), { code: 'EAGAIN', message: /Pull\.drain/ })
     assert.ok(pull.closed)
+  })
+
+  it('rejects if the socket is closed, but does not crash a listener that has only started it', async () => {
+    failOnUnhandledRejections()
+    const [pull, push] = [open(new Pull()), open(new Push())]
+    const calls: Promise<void>[] = []
+    eventsOf(pull).on('peer:leave', () => calls.push(pull.drain(), pull.drain()))
+    await join(pull, push)
+    await push.send('task')
+    await push.end()
+    await until(() => calls.length > 0)
+
+    pull.close()
+    // Node reports unhandled rejections before the next turn
+    await setImmediate()
+    for (const each of calls) await assert.rejects(each, { code: 'EAGAIN', message: /was closed/ })
   })
 })
 

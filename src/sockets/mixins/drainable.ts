@@ -7,6 +7,7 @@ export interface Drainable {
   /**
    * Closes the socket once no peer is connected, and the program has received every message. Loops then end.
    * A timeout or an abort closes the socket, too, and discards its messages. Further calls have the result of the first.
+   * If you close the socket meanwhile, the rejection does not count as unhandled, so a listener need not wait for the call.
    *
    * @throws {@link CzmqError} (rejects with) `EAGAIN` on timeout or if the socket is closed during the call, `EBADF`;
    *   `ENOTSUP` with a system's libzmq; or the signal's reason.

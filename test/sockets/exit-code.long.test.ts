@@ -65,6 +65,25 @@ async function reject(ending: string): Promise<Outcome> {
   )
 }
 
+/** Runs many sockets whose sends fail as soon as the rejection is known, and before libzmq has deleted their queues. */
+async function sendUntilRejected(): Promise<Outcome> {
+  const certificate = Certificate.generate()
+  using context = new Context()
+  const server = new Pull({ context })
+  curveServer(server, { certificate, allow: [] })
+  return await run(`for (let round = 0; round < 100; round++) {
+      const push = new Push()
+      curveClient(push, { serverKey: ${JSON.stringify(certificate.publicKey)} })
+      push.connect('${await server.bind('tcp://127.0.0.1:*')}')
+      try {
+        for (;;) push.trySend('line')
+      } catch (error) {
+        if (error.code !== 'EACCES') throw error
+      }
+      push.close()
+    }`)
+}
+
 const succeeds = (start: () => Promise<Outcome>) => async (): Promise<void> => {
   const { code, stderr } = await start()
   assert.equal(code, 0, stderr)
@@ -99,6 +118,7 @@ describePatched('the exit code', function () {
     'stays 0 after a rejection that a call has reported': succeeds(() =>
       reject('await push.waitForPeers(1).catch(() => {})'),
     ),
+    'stays 0 if a send reports the rejection at once': succeeds(sendUntilRejected),
     'stays 0 if one thread closes both ends': succeeds(() => run(`${BOTH_ENDS}; push.close(); pull.close()`)),
     'stays 0 if a terminated worker has both ends': succeeds(() => runInWorker(BOTH_ENDS)),
     'is 1 if this thread has only one of two workers': fails(

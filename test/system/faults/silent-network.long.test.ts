@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { capability } from '../../../src/index.ts'
+import { capability, zmq } from '../../../src/index.ts'
 import { isPatched } from '../../helpers/patched.ts'
 import { itConcurrently } from '../../helpers/together.ts'
 import { describeWithOwnNetwork, runInOwnNetwork } from './own-network.ts'
@@ -28,7 +28,9 @@ describeWithOwnNetwork('in a network that fails,', () => {
               if (performance.now() - start > 900) console.log(method === 'connect' ? code : method)
             }
           }`)
-      assert.equal(output, `bindSync\n${capability.draft ? 'EINVAL\nEINVAL\n' : ''}`)
+      // libzmq 4.3.4 resolves no name in a bind
+      const bind = zmq.version().patch >= 5 ? 'bindSync\n' : ''
+      assert.equal(output, `${bind}${capability.draft ? 'EINVAL\nEINVAL\n' : ''}`)
     },
     'a Pull notices a silent link with tcpKeepalive, but not with 0': async () => {
       const output = await runIsolated(`

@@ -68,6 +68,7 @@ describePatched('conflate, after a sender has left,', () => {
     const [before, after] = [open(new Push()), open(new Push())]
     const address = await join(display, before)
     await sendAndLeave(before, display, [['stale']])
+    assert.equal(display.readable, true)
 
     after.connect(address)
     await sendAndLeave(after, display, [['new']])

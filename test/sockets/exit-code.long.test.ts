@@ -108,7 +108,9 @@ describePatched('the exit code', function () {
     ),
     'stays 0 if the worker has left before the close': succeeds(() =>
       loseWorker(
-        "console.log('sent'); await new Promise((resolve) => push.events.once('peer:leave', resolve))",
+        `const left = new Promise((resolve) => push.events.once('peer:leave', resolve))
+        console.log('sent')
+        await left`,
       ),
     ),
     'stays 0 if end has reported the loss': succeeds(() =>

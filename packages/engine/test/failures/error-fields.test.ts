@@ -1,7 +1,11 @@
 import { deepEqual, rejects } from 'node:assert/strict'
+import { itIf } from '../../../../test/helpers/skip.ts'
 import { python, type TaskError } from '../../src/index.ts'
 import { range } from '../items.ts'
 import { describeEngines } from '../started.ts'
+
+// Some builds of Node 26, such as conda-forge's, lack it
+const itWithTemporal = itIf('Temporal', 'Temporal' in globalThis)
 
 describeEngines('a Node.js engine whose task throws', { count: 1 }, (engines) => {
   it('sends the first 100 enumerable properties of an error', async () => {
@@ -17,7 +21,7 @@ describeEngines('a Node.js engine whose task throws', { count: 1 }, (engines) =>
     await rejects(engines().run(fail), { fields: { a: [[['[Object]']]] } })
   })
 
-  it('sends a Temporal value, a URL or a RegExp in a property as a string', async () => {
+  itWithTemporal('sends a Temporal value, a URL or a RegExp in a property as a string', async () => {
     const fail = () => {
       const at = Temporal.Instant.from('2027-01-08T10:00:00Z')
       const fields = { at, url: new URL('file:///a'), pattern: /a/g, empty: [{}, Object.create(null)] }
@@ -51,7 +55,6 @@ describeEngines('a Node.js engine whose task throws', { count: 1 }, (engines) =>
 describeEngines('a value that an engine cannot copy', { count: 1 }, (engines) => {
   const values = [
     [JSON.rawJSON('12345678901234567891'), /is a value of JSON.rawJSON, .* Send a bigint or a string/],
-    [Temporal.PlainDate.from('2027-01-08'), /PlainDate, .* Send its toString\(\)/],
     [new Float16Array(1), /Send a Float32Array/],
   ] as const
   it('is refused with advice', async () => {
@@ -60,6 +63,14 @@ describeEngines('a value that an engine cannot copy', { count: 1 }, (engines) =>
         engines().run((each: unknown) => each, { value }),
         message,
       )
+  })
+
+  itWithTemporal('is refused with advice if it is a Temporal value', async () => {
+    const value = Temporal.PlainDate.from('2027-01-08')
+    await rejects(
+      engines().run((each: unknown) => each, { value }),
+      /PlainDate, .* Send its toString\(\)/,
+    )
   })
 })
 

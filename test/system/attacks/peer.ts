@@ -61,7 +61,7 @@ export class Peer {
     const end = performance.now() + patience
     while (this.#received.length < size && !this.#isClosed && performance.now() < end)
       await new Promise<void>((resolve) => {
-        const timer = setTimeout(resolve, end - performance.now())
+        const timer = setTimeout(resolve, Math.max(0, end - performance.now()))
         this.#wake = () => {
           clearTimeout(timer)
           resolve()

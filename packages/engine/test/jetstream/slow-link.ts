@@ -26,7 +26,8 @@ export async function openSlowQueue(options: QueueOptions, bytesPerSecond: numbe
         for (let start = 0; start < chunk.length; start += PIECE_BYTES) {
           const piece = chunk.subarray(start, start + PIECE_BYTES)
           freeAt = Math.max(freeAt, performance.now() - CATCH_UP_MS) + (1000 * piece.length) / bytesPerSecond
-          if (freeAt > performance.now()) await delay(freeAt - performance.now())
+          const waitMs = freeAt - performance.now()
+          if (waitMs > 0) await delay(waitMs)
           bytes[direction] += piece.length
           yield piece
         }

@@ -127,7 +127,7 @@ typedef struct handler_s {
 } handler_t;
 
 static SRWLOCK s_lock = SRWLOCK_INIT;   //  Protects the two variables below
-static handler_t *s_handlers;           //  Newest first
+static handler_t *s_handlers;           //  In the order in which they run
 static uintptr_t s_next_exit;           //  ExitProcess, or another library's hook for it
 static bool s_must_fail;                //  Only the exiting thread uses it
 
@@ -143,15 +143,18 @@ s_exit_process (UINT code)
     ((void (WINAPI *) (UINT)) s_next_exit) (code == 0 && s_must_fail? 1: code);
 }
 
-bool
-system_at_exit (void (*function) (void))
+static bool
+s_add_handler (void (*function) (void), bool is_last)
 {
     handler_t *handler = (handler_t *) malloc (sizeof (handler_t));
     if (!handler)
         return false;
     AcquireSRWLockExclusive (&s_lock);
-    *handler = (handler_t) { function, s_handlers };
-    s_handlers = handler;
+    handler_t **place = &s_handlers;
+    while (is_last && *place)
+        place = &(*place)->next;
+    *handler = (handler_t) { function, *place };
+    *place = handler;
     //  If the program does not import ExitProcess, the addon still works, but exit does not wait
     if (!s_next_exit)
         s_next_exit = imports_replace_in_program ((replacement_t) { "ExitProcess", (uintptr_t) s_exit_process });
@@ -160,9 +163,16 @@ system_at_exit (void (*function) (void))
 }
 
 bool
+system_at_exit (void (*function) (void))
+{
+    return s_add_handler (function, false);
+}
+
+//  zsys_init may already have registered libczmq's handler.
+bool
 system_at_last_exit (void (*function) (void))
 {
-    return system_at_exit (function);
+    return s_add_handler (function, true);
 }
 
 void

@@ -9,6 +9,9 @@ import { freshFolder } from '../../helpers/folder.ts'
 import { findInSources, machine, readSystemSymbols } from './sdk.ts'
 
 const HEADERS = ['dlfcn', 'errno', 'fcntl', 'poll', 'pthread', 'signal', 'sys/resource', 'sys/socket']
+/** Matches the prototype of a C function in a string, and captures its name. */
+const PROTOTYPE = /'(?:const )?(?:void|char|u?int\w*|long|s?size_t)[ *]+(\w+)\([^']*\)'/g
+const FIXED_PROTOTYPE = new RegExp(`(?!'[^']*\\.\\.\\.\\)')${PROTOTYPE.source}`, 'g')
 /** Matches functions that are bound only on Linux or Windows, or that belong to libzmq or libczmq. */
 const NON_MACOS_FUNCTIONS =
   /^(sched_[gs]etaffinity|pthread_\w+join_np|closesocket|_[a-z]\w+|[A-Z]\w+|c?z\w+)$/
@@ -52,7 +55,7 @@ describe('the sources on macOS', () => {
   })
 
   it('bind only functions that libSystem has', () => {
-    const bound = findInSources(/\.func\('[^'(]*?(\w+)\(/g).filter((name) => !NON_MACOS_FUNCTIONS.test(name))
+    const bound = findInSources(PROTOTYPE).filter((name) => !NON_MACOS_FUNCTIONS.test(name))
     const known = readSystemSymbols()
     assert(bound.includes('pthread_create'))
     assert.deepEqual(
@@ -63,7 +66,7 @@ describe('the sources on macOS', () => {
 
   it('declare variadic C functions as variadic, as the arm64 calling convention requires', () => {
     const variadic = findInSources(/(\w+)\([^()]*, \.\.\.\)'/g)
-    const fixed = findInSources(/\.func\('[^'(]*?(\w+)\([^.']*'/g)
+    const fixed = findInSources(FIXED_PROTOTYPE)
     assert(variadic.includes('zsock_bind'))
     assert.deepEqual(
       fixed.filter((name) => variadic.includes(name) || /^(fcntl|ioctl|open|syscall|\w*printf)$/.test(name)),

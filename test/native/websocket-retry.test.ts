@@ -4,7 +4,7 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { setImmediate as turn } from 'node:timers/promises'
 import { Pull, Push } from '../../src/index.ts'
 import { describePatched } from '../helpers/patched.ts'
-import { closeAll, open } from '../sockets/ends.ts'
+import { closeAll, eventsOf, open } from '../sockets/ends.ts'
 
 describePatched('a WebSocket client behind a reverse proxy', () => {
   let proxy: Server
@@ -51,7 +51,7 @@ describePatched('a WebSocket client behind a reverse proxy', () => {
 
   it('fails with EPROTO after a 404', async () => {
     const client = open(new Pull())
-    client.events.on('handshake:error:protocol', () => {})
+    eventsOf(client).on('handshake:error:protocol', () => {})
     client.connect(await startProxy(open(new Push()), ['HTTP/1.1 404 Not Found\r\n\r\n']))
     await assert.rejects(client.receive(), { code: 'EPROTO' })
   })

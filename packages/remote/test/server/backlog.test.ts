@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
-import { until } from '../../../test/helpers/until.ts'
-import { Backlog } from '../src/server/backlog.ts'
-import type { IncomingMessage } from '../src/transport/server-socket.ts'
+import { until } from '../../../../test/helpers/until.ts'
+import { Backlog } from '../../src/server/backlog.ts'
+import type { IncomingMessage } from '../../src/transport/server-socket.ts'
 
 const message = (command: string, header: object): IncomingMessage => ({
   frames: ['client', '', command, JSON.stringify(header)].map((each) => Buffer.from(each)),

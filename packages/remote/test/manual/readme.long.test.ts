@@ -3,13 +3,13 @@ import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
-import { freshFolder } from '../../../test/helpers/folder.ts'
-import { skipWithout } from '../../../test/helpers/skip.ts'
-import { execute } from '../src/cli/execute.ts'
-import { useFixtures } from './helpers/fixtures.ts'
-import { Program, startTypeScript } from './helpers/programs.ts'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
+import { skipWithout } from '../../../../test/helpers/skip.ts'
+import { execute } from '../../src/cli/execute.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
+import { Program, startTypeScript } from '../helpers/programs.ts'
 
-const ROOT = join(import.meta.dirname, '..')
+const ROOT = join(import.meta.dirname, '../..')
 const pages = [
   'README.md',
   ...readdirSync(join(ROOT, 'docs')).flatMap((each) => (each.endsWith('.md') ? `docs/${each}` : [])),
@@ -129,7 +129,7 @@ describe('the manual of @czmq/remote', function () {
   it('has working examples of a call, hooks, users, schemas, the gateway, tests and nameservers', async () => {
     const names = ['adder', 'hooks', 'people', 'checked', 'gateway', 'testing', 'nameservers']
     // Run all examples in one process
-    const program = also(startTypeScript(join(import.meta.dirname, 'helpers/in-turn.ts'), names))
+    const program = also(startTypeScript(join(import.meta.dirname, '../helpers/in-turn.ts'), names))
     const expected = [
       '3',
       'calling read',
@@ -152,7 +152,7 @@ describe('the manual of @czmq/remote', function () {
 
   it('has working examples of calls, streams, uploads and sessions', async () => {
     const program = also(
-      startTypeScript(join(import.meta.dirname, 'helpers/in-turn.ts'), [
+      startTypeScript(join(import.meta.dirname, '../helpers/in-turn.ts'), [
         'calls',
         'streams',
         'uploads',

@@ -3,8 +3,8 @@
 // `TOKEN ok`, or `TOKEN` and the name of the error.
 
 import { createInterface } from 'node:readline'
-import { collectGarbage } from '../../../test/helpers/gc.ts'
-import { Context, type Remote, RemoteError } from '../src/index.ts'
+import { collectGarbage } from '../../../../test/helpers/gc.ts'
+import { Context, type Remote, RemoteError } from '../../src/index.ts'
 import type { Faults } from './fault-worker.ts'
 
 const [, , address = '', timeout = '60000'] = process.argv

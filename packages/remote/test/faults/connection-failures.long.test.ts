@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { Forwarder } from '../../../test/helpers/forwarder.ts'
-import { itWithSharedClock, suspend } from '../../../test/helpers/shared-clock.ts'
-import { until } from '../../../test/helpers/until.ts'
+import { Forwarder } from '../../../../test/helpers/forwarder.ts'
+import { itWithSharedClock, suspend } from '../../../../test/helpers/shared-clock.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import {
   Cancelled,
   ConnectionLost,
@@ -16,10 +16,10 @@ import {
   type Remote,
   release,
   Timeout,
-} from '../src/index.ts'
-import { deferred, useFixtures } from './helpers/fixtures.ts'
-import { HEARTBEAT, SHORT_HEARTBEAT } from './helpers/heartbeats.ts'
-import { startTypeScript } from './helpers/programs.ts'
+} from '../../src/index.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { HEARTBEAT, SHORT_HEARTBEAT } from '../helpers/heartbeats.ts'
+import { startTypeScript } from '../helpers/programs.ts'
 
 describe('when a connection breaks', function () {
   this.timeout(180_000)
@@ -249,7 +249,7 @@ describe('resources of a lost client', function () {
           })
         }),
     })
-    const client = also(startTypeScript(join(import.meta.dirname, 'helpers/caller.ts'), [daemon.address]))
+    const client = also(startTypeScript(join(import.meta.dirname, '../helpers/caller.ts'), [daemon.address]))
     assert.equal(await client.readLine(), 'ready')
     assert.deepEqual([daemon.statistics.sessions, daemon.statistics.running], [1, 1])
     if (signal === 'SIGSTOP') suspend(client.process)

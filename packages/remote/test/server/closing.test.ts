@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { Request } from 'czmq'
-import { type Daemon, method, Nameserver, provides, type Remote } from '../src/index.ts'
-import { deferred, useFixtures } from './helpers/fixtures.ts'
+import { type Daemon, method, Nameserver, provides, type Remote } from '../../src/index.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
 
 /**
  * A long grace period. A call that waits for itself fails with Timeout, or with ConnectionLost after this

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { Busy, ConfigurationError } from '../src/index.ts'
-import { useFixtures } from './helpers/fixtures.ts'
+import { Busy, ConfigurationError } from '../../src/index.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 describe('error and work metrics', () => {
   const { daemon } = useFixtures()

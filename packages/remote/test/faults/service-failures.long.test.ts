@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { itWithSharedClock, resume, suspend } from '../../../test/helpers/shared-clock.ts'
-import { until } from '../../../test/helpers/until.ts'
+import { itWithSharedClock, resume, suspend } from '../../../../test/helpers/shared-clock.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import {
   Busy,
   behavior,
@@ -21,11 +21,11 @@ import {
   ServiceNotFound,
   SessionExpired,
   Timeout,
-} from '../src/index.ts'
-import { freeAddress } from './helpers/address.ts'
-import { useFixtures } from './helpers/fixtures.ts'
-import { HEARTBEAT, SHORT_HEARTBEAT } from './helpers/heartbeats.ts'
-import { type Program, startTypeScript } from './helpers/programs.ts'
+} from '../../src/index.ts'
+import { freeAddress } from '../helpers/address.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
+import { HEARTBEAT, SHORT_HEARTBEAT } from '../helpers/heartbeats.ts'
+import { type Program, startTypeScript } from '../helpers/programs.ts'
 
 interface Worker {
   pid(): number
@@ -41,7 +41,7 @@ interface Worker {
   ask(other: Remote<{ remaining(): number }>): Promise<number>
 }
 
-const SERVICE = join(import.meta.dirname, 'helpers/service.ts')
+const SERVICE = join(import.meta.dirname, '../helpers/service.ts')
 
 describe('service failures', function () {
   this.timeout(180_000)
@@ -214,7 +214,7 @@ describe('a client, a nameserver and two services in separate processes', functi
 
   it('report timeouts, cancellations, overload, shutdown and unreachable peers with the matching errors', async () => {
     const names = also(
-      startTypeScript(join(import.meta.dirname, 'helpers/nameserver.ts'), [await freeAddress()]),
+      startTypeScript(join(import.meta.dirname, '../helpers/nameserver.ts'), [await freeAddress()]),
     )
     const nameserver = await names.readLine()
     const com = context({ nameserver, heartbeat: HEARTBEAT, timeout: 60_000, cache: 0 })

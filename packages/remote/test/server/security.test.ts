@@ -1,8 +1,15 @@
 import assert from 'node:assert/strict'
 import { Certificate, Context, curveClient, Dealer } from 'czmq'
-import { AccessDenied, ConfigurationError, current, Daemon, Nameserver, RemoteError } from '../src/index.ts'
-import { isLocal, splitKey } from '../src/transport/curve.ts'
-import { useFixtures } from './helpers/fixtures.ts'
+import {
+  AccessDenied,
+  ConfigurationError,
+  current,
+  Daemon,
+  Nameserver,
+  RemoteError,
+} from '../../src/index.ts'
+import { isLocal, splitKey } from '../../src/transport/curve.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 interface WhoAmIApi {
   who(): string | null

@@ -2,12 +2,22 @@ import assert from 'node:assert/strict'
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { getEventListeners } from 'node:events'
 import { Readable } from 'node:stream'
-import { Forwarder } from '../../../test/helpers/forwarder.ts'
-import { until } from '../../../test/helpers/until.ts'
-import { Busy, batch, type Context, call, current, expose, Nameserver, oneway, ping } from '../src/index.ts'
-import { deferred, useFixtures } from './helpers/fixtures.ts'
-import { useShortReusePeriod } from './helpers/reuse-period.ts'
-import { useServe } from './helpers/serve.ts'
+import { Forwarder } from '../../../../test/helpers/forwarder.ts'
+import { until } from '../../../../test/helpers/until.ts'
+import {
+  Busy,
+  batch,
+  type Context,
+  call,
+  current,
+  expose,
+  Nameserver,
+  oneway,
+  ping,
+} from '../../src/index.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useShortReusePeriod } from '../helpers/reuse-period.ts'
+import { useServe } from '../helpers/serve.ts'
 
 const traceparent = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01'
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { freshFolder } from '../../../test/helpers/folder.ts'
-import { type Daemon, Nameserver, type Remote } from '../src/index.ts'
-import { useFixtures } from './helpers/fixtures.ts'
-import { Program, RUNNER } from './helpers/programs.ts'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
+import { type Daemon, Nameserver, type Remote } from '../../src/index.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
+import { Program, RUNNER } from '../helpers/programs.ts'
 
 interface WhoAmIApi {
   who(): number
@@ -60,7 +60,7 @@ describe('many services with the same interface', () => {
   it('are still called over the existing connections when the client runs out of file descriptors', async () => {
     const limited = ['-c', 'ulimit -n 256; exec "$0" "$@"', process.execPath, RUNNER]
     const client = also(
-      new Program('sh', [...limited, join(import.meta.dirname, 'helpers/few-files.ts'), names.address]),
+      new Program('sh', [...limited, join(import.meta.dirname, '../helpers/few-files.ts'), names.address]),
     )
     assert.match(await client.readLine(), /^answered 200 by [34]$/)
     assert.equal(await client.waitForExit(), 0)

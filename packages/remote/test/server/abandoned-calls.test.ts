@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
-import { until } from '../../../test/helpers/until.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import {
   batchSettled,
   type CallOptions,
@@ -10,8 +10,8 @@ import {
   expose,
   ping,
   type Remote,
-} from '../src/index.ts'
-import { deferred, forceTimeout, useFixtures } from './helpers/fixtures.ts'
+} from '../../src/index.ts'
+import { deferred, forceTimeout, useFixtures } from '../helpers/fixtures.ts'
 
 interface Service {
   save(value?: number): void

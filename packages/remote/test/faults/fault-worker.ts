@@ -5,10 +5,10 @@
 
 import { once } from 'node:events'
 import { appendFileSync, existsSync, readFileSync } from 'node:fs'
-import { collectGarbage } from '../../../test/helpers/gc.ts'
-import { Daemon, type DaemonOptions, expose } from '../src/index.ts'
-import { blockEventLoop } from './helpers/block.ts'
-import { type Memory, measureMemory } from './helpers/memory.ts'
+import { collectGarbage } from '../../../../test/helpers/gc.ts'
+import { Daemon, type DaemonOptions, expose } from '../../src/index.ts'
+import { blockEventLoop } from '../helpers/block.ts'
+import { type Memory, measureMemory } from '../helpers/memory.ts'
 
 /** The interface that this daemon provides. */
 export interface Faults {

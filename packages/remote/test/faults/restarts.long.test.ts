@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Certificate } from 'czmq'
-import { Forwarder } from '../../../test/helpers/forwarder.ts'
-import { until } from '../../../test/helpers/until.ts'
-import { type Daemon, Nameserver, oneway } from '../src/index.ts'
-import { useFixtures } from './helpers/fixtures.ts'
+import { Forwarder } from '../../../../test/helpers/forwarder.ts'
+import { until } from '../../../../test/helpers/until.ts'
+import { type Daemon, Nameserver, oneway } from '../../src/index.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 const ROUNDS = 10
 const INSTANCES = [0, 1, 2]

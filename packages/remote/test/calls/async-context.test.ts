@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { Busy, batch, type Context, expose, oneway } from '../src/index.ts'
-import { deferred, useFixtures } from './helpers/fixtures.ts'
-import { TRANSPORTS } from './helpers/transports.ts'
+import { Busy, batch, type Context, expose, oneway } from '../../src/index.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { TRANSPORTS } from '../helpers/transports.ts'
 
 const store = new AsyncLocalStorage<string>()
 const read = (): string => store.getStore() ?? 'none'

@@ -3,10 +3,10 @@ import { once } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Worker } from 'node:worker_threads'
 import { Request } from 'czmq'
-import { call, oneway, type RemoteError } from '../src/index.ts'
-import { useFixtures } from './helpers/fixtures.ts'
-import { Tap } from './helpers/tap.ts'
-import { TRANSPORTS } from './helpers/transports.ts'
+import { call, oneway, type RemoteError } from '../../src/index.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
+import { Tap } from '../helpers/tap.ts'
+import { TRANSPORTS } from '../helpers/transports.ts'
 
 interface Busy {
   hold(): void

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { liveHandles } from 'czmq'
-import { Forwarder, mapChunks } from '../../../test/helpers/forwarder.ts'
-import { ServiceNotFound } from '../src/index.ts'
-import { TestBed } from '../src/testing.ts'
-import { LONG_TIMEOUTS } from './helpers/fixtures.ts'
+import { Forwarder, mapChunks } from '../../../../test/helpers/forwarder.ts'
+import { ServiceNotFound } from '../../src/index.ts'
+import { TestBed } from '../../src/testing.ts'
+import { LONG_TIMEOUTS } from '../helpers/fixtures.ts'
 
 interface WhoAmIApi {
   who(): string

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { CONTEXT_OPTIONS, LOCATE_OPTIONS } from '../src/client/context-options.ts'
-import { MAX_ATTACHMENTS } from '../src/protocol/messages.ts'
-import { MAX_VALUE_DEPTH } from '../src/protocol/type-codecs.ts'
-import { DAEMON_OPTIONS } from '../src/server/daemon-options.ts'
-import { DEFAULT_LEASE_MS } from '../src/services/nameserver-api.ts'
-import { DEFAULT_TIMEOUT_MS } from '../src/session/route.ts'
-import { DEFAULT_MAX_JSON_BYTES } from '../src/transport/fragmentation.ts'
+import { CONTEXT_OPTIONS, LOCATE_OPTIONS } from '../../src/client/context-options.ts'
+import { MAX_ATTACHMENTS } from '../../src/protocol/messages.ts'
+import { MAX_VALUE_DEPTH } from '../../src/protocol/type-codecs.ts'
+import { DAEMON_OPTIONS } from '../../src/server/daemon-options.ts'
+import { DEFAULT_LEASE_MS } from '../../src/services/nameserver-api.ts'
+import { DEFAULT_TIMEOUT_MS } from '../../src/session/route.ts'
+import { DEFAULT_MAX_JSON_BYTES } from '../../src/transport/fragmentation.ts'
 
 const pages = ['limits', 'options']
-  .map((name) => readFileSync(join(import.meta.dirname, `../docs/${name}.md`), 'utf8'))
+  .map((name) => readFileSync(join(import.meta.dirname, `../../docs/${name}.md`), 'utf8'))
   .join('\n')
 
 describe('the documented limits', () => {
@@ -29,7 +29,7 @@ describe('the documented limits', () => {
 
 describe('the documented options', () => {
   it('include all public options of daemons, contexts and locate', () => {
-    const page = readFileSync(join(import.meta.dirname, '../docs/options.md'), 'utf8')
+    const page = readFileSync(join(import.meta.dirname, '../../docs/options.md'), 'utf8')
     const names = Object.keys({ ...DAEMON_OPTIONS, ...CONTEXT_OPTIONS, ...LOCATE_OPTIONS })
     const undocumented = names.filter((name) => !page.includes(`\`${name}\``))
     // These options are internal, so the manual omits them

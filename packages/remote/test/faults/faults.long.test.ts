@@ -3,14 +3,14 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { Certificate, Router } from 'czmq'
-import { temporaryFolder } from '../../../test/helpers/folder.ts'
-import { Forwarder } from '../../../test/helpers/forwarder.ts'
-import { collectGarbage } from '../../../test/helpers/gc.ts'
-import { itOnLinux } from '../../../test/helpers/linux.ts'
-import { Random } from '../../../test/helpers/random.ts'
-import { itWithSharedClock, SharedClock } from '../../../test/helpers/shared-clock.ts'
-import { skipWithout } from '../../../test/helpers/skip.ts'
-import { until } from '../../../test/helpers/until.ts'
+import { temporaryFolder } from '../../../../test/helpers/folder.ts'
+import { Forwarder } from '../../../../test/helpers/forwarder.ts'
+import { collectGarbage } from '../../../../test/helpers/gc.ts'
+import { itOnLinux } from '../../../../test/helpers/linux.ts'
+import { Random } from '../../../../test/helpers/random.ts'
+import { itWithSharedClock, SharedClock } from '../../../../test/helpers/shared-clock.ts'
+import { skipWithout } from '../../../../test/helpers/skip.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import {
   Busy,
   ConnectionLost,
@@ -25,14 +25,14 @@ import {
   type Remote,
   RemoteError,
   Timeout,
-} from '../src/index.ts'
+} from '../../src/index.ts'
+import { freeAddress } from '../helpers/address.ts'
+import { blockEventLoop } from '../helpers/block.ts'
+import { deferred, LONG_TIMEOUTS, useFixtures } from '../helpers/fixtures.ts'
+import { estimateGrowth, type Memory, measureMemory } from '../helpers/memory.ts'
+import { Network } from '../helpers/network.ts'
+import { Program, RUNNER, startTypeScript } from '../helpers/programs.ts'
 import type { Faults } from './fault-worker.ts'
-import { freeAddress } from './helpers/address.ts'
-import { blockEventLoop } from './helpers/block.ts'
-import { deferred, LONG_TIMEOUTS, useFixtures } from './helpers/fixtures.ts'
-import { estimateGrowth, type Memory, measureMemory } from './helpers/memory.ts'
-import { Network } from './helpers/network.ts'
-import { Program, RUNNER, startTypeScript } from './helpers/programs.ts'
 
 /** Whether to run the larger versions of the tests, as `npm run test:remote-faults` does. */
 const IS_LONG_RUN = process.env.REMOTE_FAULTS === 'long'
@@ -304,7 +304,7 @@ describe('@czmq/remote under faults', function () {
 
   it('leaks nothing when clients connect and disconnect, cleanly or not', async () => {
     const names = also(
-      startTypeScript(join(import.meta.dirname, 'helpers/nameserver.ts'), ['tcp://127.0.0.1:*']),
+      startTypeScript(join(import.meta.dirname, '../helpers/nameserver.ts'), ['tcp://127.0.0.1:*']),
     )
     const nameserver = await names.readLine()
     const address = await worker(undefined, { nameserver, linger: 100 }).readLine()
@@ -407,7 +407,7 @@ describe('misbehaving peers in separate processes', function () {
     'clients that send garbage and never read cause no crash, memory growth or delay for others',
     async () => {
       const before = await faults.peak()
-      const client = begin('helpers/garbage.ts', address)
+      const client = begin('../helpers/garbage.ts', address)
       const [said] = await Promise.all([
         client.readLine(),
         (async () => {

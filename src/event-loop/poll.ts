@@ -1,10 +1,10 @@
 import { clearInterval, clearTimeout, queueMicrotask, setInterval, setTimeout } from '../common/timers.ts'
 import { addExitHook } from '../handles/exit-hook.ts'
+import { bindThreadEnd, closeDescriptorAtThreadEnd } from '../raw/closing/thread-end.ts'
 import { DONTWAIT } from '../raw/generated/constants.ts'
 import { bindDrain, drainFrames, receiveInto } from '../raw/io/drain.ts'
 import { bindMessages, sendFrame } from '../raw/io/messages.ts'
 import { descriptorCalls } from '../raw/system/descriptors.ts'
-import { bindThreadEnd, closeDescriptorAtThreadEnd } from '../raw/threads/thread-end.ts'
 import { poolUser } from './thread-pool.ts'
 import type { IoBackend, Watcher } from './watcher.ts'
 

@@ -1,6 +1,6 @@
 import { endpoint, text } from '../common/arguments.ts'
 import { invalidValue } from '../common/errors.ts'
-import { ZAP_ENDPOINT } from '../raw/threads/zap-address.ts'
+import { ZAP_ENDPOINT } from '../raw/zap/address.ts'
 
 /**
  * An address to which a socket of an agent binds or connects. An agent is the worker thread behind `zproxy`

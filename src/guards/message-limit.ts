@@ -19,7 +19,7 @@ import {
 } from '../raw/generated/constants.ts'
 import { readInt64, readInteger, writeInt64 } from '../raw/io/socket-option-access.ts'
 import { preserveErrno } from '../raw/library/errno.ts'
-import { isServer } from '../raw/threads/zap-servers.ts'
+import { isServer } from '../raw/records/zap-servers.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**

@@ -1,7 +1,7 @@
 import { invalidValue } from '../common/errors.ts'
 import { ZAP_DOMAIN, ZAP_ENFORCE_DOMAIN } from '../raw/generated/constants.ts'
 import { readBytes, readInteger } from '../raw/io/socket-option-access.ts'
-import { isServer } from '../raw/threads/zap-servers.ts'
+import { isServer } from '../raw/records/zap-servers.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**

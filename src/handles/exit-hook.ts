@@ -5,10 +5,10 @@
  * explains the order of the steps.
  */
 
-import { waitForCollectedContexts } from '../raw/threads/collected-contexts.ts'
-import { watchExitCauses } from '../raw/threads/exit-cause.ts'
-import { beginExit, mustWaitForServers, waitForServers, waitForWatched } from '../raw/threads/exit-wait.ts'
-import { waitForGlobalContext } from '../raw/threads/linger-ends.ts'
+import { waitForCollectedContexts } from '../raw/closing/collected-contexts.ts'
+import { watchExitCauses } from '../raw/closing/exit-cause.ts'
+import { beginExit, mustWaitForServers, waitForServers, waitForWatched } from '../raw/closing/exit-wait.ts'
+import { waitForGlobalContext } from '../raw/closing/linger-ends.ts'
 import type { Pointer } from '../raw/types.ts'
 import { afterExitListeners } from './exit-listener.ts'
 

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url'
 import { writeToStderr } from '../common/stderr.ts'
+import { setExitMessage } from '../raw/closing/worker-cleanup.ts'
 import { ownUrl } from '../raw/library/own-file.ts'
-import { setExitMessage } from '../raw/threads/worker-cleanup.ts'
 import { setFirstExitStep } from './exit-hook.ts'
 
 /** An object that is reported if it still exists at exit. */

@@ -1,6 +1,6 @@
 import type { EventEmitter } from 'node:events'
 import { queueMicrotask } from '../common/timers.ts'
-import { hasLostPeers } from '../raw/threads/lost-peers.ts'
+import { hasLostPeers } from '../raw/records/lost-peers.ts'
 import { type Internals, internals, type Socket } from '../sockets/base/socket.ts'
 import { isOutOfTurn } from '../sockets/io/inbox.ts'
 import { keepAbortListener } from '../sockets/io/waiting.ts'

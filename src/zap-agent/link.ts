@@ -1,6 +1,6 @@
 import type { MessagePort } from 'node:worker_threads'
-import { COUNTERS, CREDIT_INDEX, newCounters } from '../raw/threads/zap-agent.ts'
-import type { AgentLink } from '../raw/threads/zap-commands.ts'
+import { COUNTERS, CREDIT_INDEX, newCounters } from '../raw/zap/agent.ts'
+import type { AgentLink } from '../raw/zap/commands.ts'
 import type { AgentMessage, DecisionReply, DecisionReport, DecisionRequest } from '../zap/link.ts'
 
 type Counter = (typeof COUNTERS)[number]

@@ -2,7 +2,7 @@
 // server that blocks never runs. The path is not refused, because it may be created later.
 
 import { warnNow } from '../common/warnings.ts'
-import type { KeySource, PasswordSource } from '../raw/threads/zap-commands.ts'
+import type { KeySource, PasswordSource } from '../raw/zap/commands.ts'
 import { findDirectoryWarning } from '../zap/keys.ts'
 import { findPasswordFileWarning } from '../zap/password-file.ts'
 

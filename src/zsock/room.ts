@@ -4,11 +4,11 @@ import { errnoName } from '../common/errors.ts'
 import { releaseWatchIfCrowded } from '../endpoints/handshake-watch.ts'
 import { failure, failureOf } from '../guards/failure.ts'
 import { globalContext } from '../handles/socket-kinds.ts'
+import { closeSocket, openSocket } from '../raw/closing/worker-cleanup.ts'
 import { IO_THREADS, STREAM } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { lastErrno } from '../raw/library/errno.ts'
 import { hasRoomForContext } from '../raw/system/headroom.ts'
-import { closeSocket, openSocket } from '../raw/threads/worker-cleanup.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**

@@ -1,12 +1,12 @@
 import { boundedText, endpoint } from '../common/arguments.ts'
 import { invalidValue } from '../common/errors.ts'
 import { failure } from '../guards/failure.ts'
+import { closeContext, closeSocket, openContext, openSocket } from '../raw/closing/worker-cleanup.ts'
 import { IO_THREADS, IPV6, LINGER, PUB } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { hasRoomForContext } from '../raw/system/headroom.ts'
-import { closeContext, closeSocket, openContext, openSocket } from '../raw/threads/worker-cleanup.ts'
-import { ZAP_ENDPOINT } from '../raw/threads/zap-address.ts'
 import type { Pointer } from '../raw/types.ts'
+import { ZAP_ENDPOINT } from '../raw/zap/address.ts'
 import { init } from './system.ts'
 
 /** CZMQ copies an endpoint into a 256-byte buffer, together with its `@` or `>` and a NUL. */

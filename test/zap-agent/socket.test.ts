@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { C, zmq } from '../../src/index.ts'
 import { eventsOf } from '../../src/raw/io/socket-state.ts'
-import { ZAP_ENDPOINT } from '../../src/raw/threads/zap-address.ts'
-import { ZapEndpoint } from '../../src/raw/threads/zap-endpoint.ts'
+import { ZAP_ENDPOINT } from '../../src/raw/zap/address.ts'
+import { ZapEndpoint } from '../../src/raw/zap/endpoint.ts'
 import { type ReceivedRequest, ZapSocket } from '../../src/zap-agent/socket.ts'
 
 describe('the socket of the authentication thread', () => {

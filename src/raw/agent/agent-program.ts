@@ -3,6 +3,7 @@
 
 import { workerData } from 'node:worker_threads'
 import { errnoName } from '../../common/errors.ts'
+import { closeAtThreadEnd } from '../closing/thread-end.ts'
 import * as zmq from '../generated/constants.ts'
 import { C } from '../index.ts'
 import { TIME_SLICE_MS } from '../io/interruptible.ts'
@@ -15,7 +16,6 @@ import {
   receiveMultipart,
   sendMultipart,
 } from '../threads/agent-link.ts'
-import { closeAtThreadEnd } from '../threads/thread-end.ts'
 import { postWarning } from '../threads/worker-warnings.ts'
 import type { Pointer } from '../types.ts'
 import { bindEarly } from './early-binding.ts'

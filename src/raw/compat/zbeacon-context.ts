@@ -1,14 +1,14 @@
 import { isMainThread } from 'node:worker_threads'
 import { native } from '../binding/native.ts'
-import * as zmq from '../generated/constants.ts'
-import { shutDownAtThreadEnd, shutDownRegisteredContext } from '../threads/thread-end.ts'
+import { shutDownAtThreadEnd, shutDownRegisteredContext } from '../closing/thread-end.ts'
 import {
   closeContext,
   closeSocket,
   hasWorkerCleanup,
   openContext,
   openSocket,
-} from '../threads/worker-cleanup.ts'
+} from '../closing/worker-cleanup.ts'
+import * as zmq from '../generated/constants.ts'
 import type { Pointer } from '../types.ts'
 
 /**

@@ -6,9 +6,9 @@
 
 import { writeToStderr } from '../../common/stderr.ts'
 import { monotonicTime, setTimeout } from '../../common/timers.ts'
+import { areLossesCounted } from '../closing/exit-wait.ts'
+import type { Wait } from '../closing/zap-finish.ts'
 import { addon } from '../library/addon.ts'
-import { areLossesCounted } from '../threads/exit-wait.ts'
-import type { Wait } from '../threads/zap-finish.ts'
 import type { Pointer } from '../types.ts'
 
 const GRACE_PERIOD_MS = 5000

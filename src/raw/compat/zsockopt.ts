@@ -1,7 +1,7 @@
 import { CzmqError } from '../../common/errors.ts'
+import { closeContext, closeSocket, openContext, openSocket } from '../closing/worker-cleanup.ts'
 import { samples } from '../io/socket-option-samples.ts'
 import { type OptionName, type SocketOption, socketOptions } from '../io/socket-options.ts'
-import { closeContext, closeSocket, openContext, openSocket } from '../threads/worker-cleanup.ts'
 import type { Pointer } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
 import { readOption, writeOption } from './zsocket-options.ts'

@@ -3,6 +3,14 @@ import { constants } from 'node:os'
 import { CzmqError, errnoName } from '../../common/errors.ts'
 import { monotonicTime } from '../../common/timers.ts'
 import { native } from '../binding/native.ts'
+import { closeAtThreadEnd } from '../closing/thread-end.ts'
+import {
+  closeCzmqSocket,
+  closeSocket,
+  closesCzmqSocketsAtExit,
+  openCzmqSocket,
+  openSocket,
+} from '../closing/worker-cleanup.ts'
 import { LINGER, PAIR, POLLIN, RCVHWM, SNDHWM } from '../generated/constants.ts'
 import { TIME_SLICE_MS } from '../io/interruptible.ts'
 import { bindMessages } from '../io/messages.ts'
@@ -12,14 +20,6 @@ import { hasRoomForWorker, hasSpareDescriptors } from '../system/headroom.ts'
 import type { Pointer } from '../types.ts'
 import { type AgentData, type Reply, receiveMultipart, sendMultipart } from './agent-link.ts'
 import { ProgramThread } from './launch.ts'
-import { closeAtThreadEnd } from './thread-end.ts'
-import {
-  closeCzmqSocket,
-  closeSocket,
-  closesCzmqSocketsAtExit,
-  openCzmqSocket,
-  openSocket,
-} from './worker-cleanup.ts'
 import { onWorkerWarning } from './worker-warnings.ts'
 
 /**

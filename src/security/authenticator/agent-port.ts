@@ -1,6 +1,6 @@
 import { MessageChannel, type MessagePort } from 'node:worker_threads'
-import { CREDIT_INDEX, newCounters } from '../../raw/threads/zap-agent.ts'
-import type { AgentLink } from '../../raw/threads/zap-commands.ts'
+import { CREDIT_INDEX, newCounters } from '../../raw/zap/agent.ts'
+import type { AgentLink } from '../../raw/zap/commands.ts'
 import type { AgentMessage, DecisionReply, DecisionReport, DecisionRequest } from '../../zap/link.ts'
 import { TRY_LATER_VERDICT, type Verdict } from '../../zap/reply.ts'
 import type { Decision } from './decisions.ts'

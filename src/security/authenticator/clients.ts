@@ -1,5 +1,5 @@
 import { invalidValue } from '../../common/errors.ts'
-import type { KeySource } from '../../raw/threads/zap-commands.ts'
+import type { KeySource } from '../../raw/zap/commands.ts'
 import { type Clients, keySource } from '../../zap/sources.ts'
 import { CURVE_ALLOW_ANY } from '../../zauth/index.ts'
 import { CertificateStore } from '../certificate-store/index.ts'

@@ -1,6 +1,6 @@
 import { flag, integer } from '../../common/arguments.ts'
 import { checkOptionNames } from '../../common/options.ts'
-import type { AgentSetting } from '../../raw/threads/zap-commands.ts'
+import type { AgentSetting } from '../../raw/zap/commands.ts'
 import { checkRange, type Passwords, passwordSource } from '../../zap/sources.ts'
 import { curveSource } from './clients.ts'
 import {

@@ -1,7 +1,7 @@
 import { inspect, types } from 'node:util'
 import { escapeControls } from '../../../packages/shared/src/terminal.ts'
 import { monotonicTime } from '../../common/timers.ts'
-import { warnOfAuthentication } from '../../raw/threads/zap-agent.ts'
+import { warnOfAuthentication } from '../../raw/zap/agent.ts'
 
 const INTERVAL_MS = 60_000
 const MAX_WARNINGS = 10

@@ -1,6 +1,6 @@
+import { chosenLinger } from '../../raw/closing/exit-wait.ts'
 import { LINGER } from '../../raw/generated/constants.ts'
 import { readInteger, writeInteger } from '../../raw/io/socket-option-access.ts'
-import { chosenLinger } from '../../raw/threads/exit-wait.ts'
 import type { Core } from './core.ts'
 
 const DEFAULT_LINGER = -1

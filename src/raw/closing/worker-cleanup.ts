@@ -6,9 +6,9 @@ import { addon, unconfiguredAddon } from '../library/addon.ts'
 import { type Addon, TRACKED_KIND } from '../library/addon-interface.ts'
 import { setErrno } from '../library/errno.ts'
 import { library } from '../library/library.ts'
+import { forgetAttachment, prepareClose } from '../records/attachments.ts'
 import { runJoinable } from '../system/native-threads.ts'
 import { cast, type Pointer } from '../types.ts'
-import { forgetAttachment, prepareClose } from './attachments.ts'
 import { closeRegisteredSocket } from './thread-end.ts'
 
 /**

@@ -1,7 +1,7 @@
 import type { MessagePort } from 'node:worker_threads'
-import type { LentSocket } from './thread-end.ts'
+import type { LentSocket } from '../closing/thread-end.ts'
 
-/** The commands that a thread sends to the agent of `zap-agent.ts`. */
+/** The commands that a thread sends to the agent of `agent.ts`. */
 
 /**
  * A password file. With `refuseExposed`, the file is refused if every user of the system can read or change

@@ -1,6 +1,6 @@
+import type { ZapServer } from '../records/zap-servers.ts'
 import type { Pointer } from '../types.ts'
-import type { AgentCommand } from './zap-commands.ts'
-import type { ZapServer } from './zap-servers.ts'
+import type { AgentCommand } from './commands.ts'
 
 /**
  * A summary of an authenticator's settings, kept in the thread that opened the authenticator. It serves to find

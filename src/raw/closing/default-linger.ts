@@ -6,9 +6,9 @@
 import { DISH, PAIR, PULL, PUSH, REQ, SCATTER, SUB, XSUB } from '../generated/constants.ts'
 import { isPatched } from '../io/libzmq-build.ts'
 import { typeOf } from '../io/socket-state.ts'
+import { isBoundHere } from '../records/own-peers.ts'
+import { zapServerOf } from '../records/zap-servers.ts'
 import type { Pointer } from '../types.ts'
-import { isBoundHere } from './own-peers.ts'
-import { zapServerOf } from './zap-servers.ts'
 
 /** How a socket is closed. */
 export interface Linger {

@@ -1,11 +1,11 @@
 import { native } from '../binding/native.ts'
+import { isLentSocketOpen, type LentSocket, lend, reclaimAndClose } from '../closing/thread-end.ts'
+import { openSocket } from '../closing/worker-cleanup.ts'
 import { LINGER, ROUTER } from '../generated/constants.ts'
 import { lastErrno } from '../library/errno.ts'
 import { hasSpareDescriptors } from '../system/headroom.ts'
 import type { Pointer } from '../types.ts'
-import { isLentSocketOpen, type LentSocket, lend, reclaimAndClose } from './thread-end.ts'
-import { openSocket } from './worker-cleanup.ts'
-import { ZAP_ENDPOINT } from './zap-address.ts'
+import { ZAP_ENDPOINT } from './address.ts'
 
 /**
  * The ZAP endpoint of one context. The thread that opens an agent creates it, and the agent's thread uses it.

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
-import { DONE_INDEX, waitForReply } from '../../src/raw/threads/zap-agent.ts'
+import { DONE_INDEX, waitForReply } from '../../../src/raw/zap/agent.ts'
 
 /** A worker that sends spurious wake-ups, and sets the reply only when it gets a message. */
 const WAKER = `

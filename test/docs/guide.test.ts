@@ -9,6 +9,8 @@ import { examplesOfReference } from './examples-of-reference.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 const GUIDE = join(ROOT, 'docs/guide')
+/** Relative to the guide. test/examples/readme.test.ts runs the programs that it quotes from examples. */
+const PROJECT_README = '../../README.md'
 /** Pages whose programs use worker threads, and have their own test. */
 const TESTED_ELSEWHERE = ['threads.md']
 /** Matches the port of a local TCP endpoint. */
@@ -59,7 +61,7 @@ function installCommands(project: string): void {
     writeFileSync(join(folder, name), `#!/bin/sh\nexec node "${file}" "$@"\n`, { mode: 0o755 })
 }
 
-const commands = listPages()
+const commands = [PROJECT_README, ...listPages()]
   .flatMap(blocksOf)
   .filter(({ note }) => note.startsWith('runs: '))
 

@@ -1,7 +1,9 @@
 //  Receives frames, singly or in batches. Each function returns -errno on failure.
 //
-//      drain (socket: bigint, slab: Uint8Array, offset: number, frames: Int32Array, large: Buffer[], max)
-//          receives up to `max` messages, and returns the number of frames
+//      drain (socket: bigint, slab: Uint8Array, offset: number, frames: Int32Array, large: Buffer[], max,
+//             properties: string[])
+//          receives up to `max` messages, appends the values of the connection's properties to each, and
+//          returns the number of frames
 //      receiveInto (socket: bigint, target: Uint8Array, more: Int32Array)
 //          receives one frame; returns its size if it fits into `target` and ends its message,
 //          otherwise the frame as a Buffer
@@ -18,6 +20,10 @@ enum { MAX_SLAB_FRAME_SIZE = 4096 };
 enum { MAX_TEXT_SIZE = 1 << 28 };
 //  A drain stops after this many bytes of large frames, so that unrequested data stays in libzmq's queue.
 enum { MAX_DRAIN_BYTES = 1 << 20 };
+//  Must match MAX_METADATA_FRAMES in src/event-loop/watcher.ts.
+enum { MAX_PROPERTIES = 8 };
+//  A property's name has at most 255 bytes. A longer one is still too long when it is cut to this size.
+enum { PROPERTY_NAME_SIZE = 264 };
 
 //  Frees a large frame as soon as it has been copied, instead of at the next receive.
 static void
@@ -49,20 +55,41 @@ typedef struct {
     uint64_t socket;
     unsigned char *slab;
     size_t capacity;
+    size_t offset;                      //  Where the next small frame goes
     int32_t *frames;
     size_t room;                        //  The capacity of `frames`
+    int32_t frame_count;
     napi_value large;
-    int32_t offset;
+    uint32_t large_count;
+    size_t large_bytes;
     int32_t max_messages;
+    uint32_t property_count;
+    char properties [MAX_PROPERTIES][PROPERTY_NAME_SIZE];
 } drain_t;
 
 static napi_status
-s_read_drain_arguments (napi_env env, napi_callback_info info, drain_t *self, instance_t **instance)
+s_read_property_names (napi_env env, napi_value names, drain_t *self)
 {
-    size_t count = 6;
-    napi_value arguments [6];
+    napi_status status = napi_get_array_length (env, names, &self->property_count);
+    if (status == napi_ok && self->property_count > MAX_PROPERTIES)
+        status = napi_invalid_arg;
+    for (uint32_t index = 0; status == napi_ok && index < self->property_count; index++) {
+        napi_value name;
+        status = napi_get_element (env, names, index, &name);
+        if (status == napi_ok)
+            status = napi_get_value_string_utf8 (env, name, self->properties [index], PROPERTY_NAME_SIZE, NULL);
+    }
+    return status;
+}
+
+static napi_status
+s_begin_drain (napi_env env, napi_callback_info info, drain_t *self, instance_t **instance)
+{
+    size_t count = 7;
+    napi_value arguments [7];
     napi_typedarray_type type;
     bool lossless;
+    int32_t offset = 0;
     napi_status status = napi_get_cb_info (env, info, &count, arguments, NULL, (void **) instance);
     if (status == napi_ok)
         status = napi_get_value_bigint_uint64 (env, arguments [0], &self->socket, &lossless);
@@ -71,15 +98,95 @@ s_read_drain_arguments (napi_env env, napi_callback_info info, drain_t *self, in
     if (status == napi_ok && type != napi_uint8_array)
         status = napi_invalid_arg;
     if (status == napi_ok)
-        status = napi_get_value_int32 (env, arguments [2], &self->offset);
+        status = napi_get_value_int32 (env, arguments [2], &offset);
     if (status == napi_ok)
         status = napi_get_typedarray_info (env, arguments [3], &type, &self->room, (void **) &self->frames, NULL, NULL);
-    if (status == napi_ok && (type != napi_int32_array || self->offset < 0))
+    if (status == napi_ok && (type != napi_int32_array || offset < 0))
         status = napi_invalid_arg;
-    self->large = arguments [4];
     if (status == napi_ok)
         status = napi_get_value_int32 (env, arguments [5], &self->max_messages);
+    if (status == napi_ok)
+        status = s_read_property_names (env, arguments [6], self);
+
+    self->offset = (size_t) offset;
+    self->frame_count = 0;
+    self->large = arguments [4];
+    self->large_count = 0;
+    self->large_bytes = 0;
     return status;
+}
+
+static bool
+s_slab_has_room (const drain_t *self, size_t size)
+{
+    return self->offset <= self->capacity && self->capacity - self->offset >= size;
+}
+
+//  Whether the drain can take another frame, and the properties that may follow it.
+static bool
+s_can_continue (const drain_t *self)
+{
+    return self->large_bytes < MAX_DRAIN_BYTES
+        && (size_t) self->frame_count + self->property_count < self->room
+        && s_slab_has_room (self, MAX_SLAB_FRAME_SIZE);
+}
+
+static void
+s_add_to_slab (drain_t *self, const void *data, size_t size, int more)
+{
+    memcpy (self->slab + self->offset, data, size);
+    self->frames [self->frame_count++] = (int32_t) size << 2 | more;
+    self->offset += (size + 7) & ~ (size_t) 7;
+}
+
+//  Adds the entry of a large frame, and returns the index that its Buffer must get in `large`.
+static uint32_t
+s_reserve_large (drain_t *self, size_t size, int more)
+{
+    self->frames [self->frame_count++] = FRAME_LARGE | more;
+    self->large_bytes += size;
+    return self->large_count++;
+}
+
+//  Adds a frame for each property of the received message. The frame of a missing property is empty.
+static napi_status
+s_add_properties (instance_t *instance, drain_t *self)
+{
+    for (uint32_t index = 0; index < self->property_count; index++) {
+        const char *value = instance->zmq.msg_gets (&instance->message, self->properties [index]);
+        size_t size = value? strlen (value): 0;
+        int more = index + 1 < self->property_count? FRAME_MORE: 0;
+        if (s_slab_has_room (self, size)) {
+            s_add_to_slab (self, value? value: "", size, more);
+            continue;
+        }
+        napi_value buffer;
+        napi_status status = napi_create_buffer_copy (instance->env, size, value? value: "", NULL, &buffer);
+        if (status == napi_ok)
+            status = napi_set_element (instance->env, self->large, s_reserve_large (self, size, more), buffer);
+        if (status != napi_ok)
+            return status;
+    }
+    return napi_ok;
+}
+
+//  Adds the received frame, and the properties if it is the last of its message.
+static napi_status
+s_add_frame (instance_t *instance, drain_t *self, size_t size, bool is_last)
+{
+    int more = is_last && self->property_count == 0? 0: FRAME_MORE;
+    if (size <= MAX_SLAB_FRAME_SIZE) {
+        s_add_to_slab (self, instance->zmq.msg_data (&instance->message), size, more);
+        return is_last? s_add_properties (instance, self): napi_ok;
+    }
+
+    //  Read the properties first, because creating the Buffer empties the message
+    uint32_t index = s_reserve_large (self, size, more);
+    napi_status status = is_last? s_add_properties (instance, self): napi_ok;
+    napi_value buffer;
+    if (status == napi_ok)
+        status = s_frame_to_buffer (instance, &buffer);
+    return status == napi_ok? napi_set_element (instance->env, self->large, index, buffer): status;
 }
 
 //  Receives until `max_messages` have been read, the buffers are full, or the queue is empty. Each frame adds
@@ -90,42 +197,28 @@ s_drain (napi_env env, napi_callback_info info)
 {
     drain_t self;
     instance_t *instance;
-    if (s_read_drain_arguments (env, info, &self, &instance) != napi_ok || !instance->configured)
+    if (s_begin_drain (env, info, &self, &instance) != napi_ok || !instance->configured)
         return addon_throw (env, "drain was called with invalid arguments");
+
     functions_t *zmq = &instance->zmq;
-    size_t offset = (size_t) self.offset;
-    int32_t frames = 0, messages = 0;
-    uint32_t large = 0;
-    size_t large_bytes = 0;
-    while (large_bytes < MAX_DRAIN_BYTES && (size_t) frames < self.room && messages < self.max_messages
-    &&     offset <= self.capacity && self.capacity - offset >= MAX_SLAB_FRAME_SIZE) {
+    int32_t messages = 0;
+    int reason = 0;
+    while (messages < self.max_messages && s_can_continue (&self)) {
         int size = addon_receive (zmq, &instance->message, (void *) (uintptr_t) self.socket, ZMQ_DONTWAIT);
         if (size < 0) {
-            int reason = zmq->error_number ();
-            if (frames == 0)
-                frames = -reason;
+            reason = zmq->error_number ();
             break;
         }
-        int more = zmq->msg_more (&instance->message)? FRAME_MORE: 0;
-        if (size <= MAX_SLAB_FRAME_SIZE) {
-            memcpy (self.slab + offset, zmq->msg_data (&instance->message), (size_t) size);
-            self.frames [frames++] = size << 2 | more;
-            offset += ((size_t) size + 7) & ~ (size_t) 7;
-        }
-        else {
-            napi_value buffer;
-            CHECK (s_frame_to_buffer (instance, &buffer));
-            CHECK (napi_set_element (env, self.large, large++, buffer));
-            self.frames [frames++] = FRAME_LARGE | more;
-            large_bytes += (size_t) size;
-        }
-        if (!more)
+        bool is_last = !zmq->msg_more (&instance->message);
+        CHECK (s_add_frame (instance, &self, (size_t) size, is_last));
+        if (is_last)
             messages++;
     }
-    if (large > 0)
-        receive_pool_release (large_bytes);
+
+    if (self.large_count > 0)
+        receive_pool_release (self.large_bytes);
     napi_value result;
-    CHECK (napi_create_int32 (env, frames, &result));
+    CHECK (napi_create_int32 (env, self.frame_count > 0? self.frame_count: -reason, &result));
     return result;
 }
 

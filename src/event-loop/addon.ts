@@ -11,8 +11,8 @@ export function addonBackend(): IoBackend | null {
       kind: 'addon',
       watch: (descriptor, onReady) => new AddonWatcher(found, descriptor, onReady),
       yieldCore: found.yieldCore,
-      drain: (socket, into, limit) => {
-        const count = found.drain(socket, into.slab, into.offset, into.sizes, into.large, limit)
+      drain: (socket, into, limit, properties) => {
+        const count = found.drain(socket, into.slab, into.offset, into.sizes, into.large, limit, properties)
         if (into.large.length > 0) freeLater(found)
         return count
       },

@@ -36,7 +36,10 @@ export const FRAME_LARGE = 2
  */
 export const MAX_SMALL_FRAME_SIZE = 4096
 
-/** The maximum number of connection properties that a drain appends to each message. */
+/**
+ * The maximum number of connection properties that a drain appends to each message. It must match the limit in
+ * `native/io/receive.c`.
+ */
 export const MAX_METADATA_FRAMES = 8
 
 /**
@@ -64,9 +67,10 @@ export interface IoBackend {
   yieldCore: () => boolean
   /**
    * Receives up to `limit` available messages. Returns the number of frames, or -errno. It may stop in the
-   * middle of a message; the next call continues.
+   * middle of a message; the next call continues. The values of the connection's `properties` are appended to
+   * each message as frames.
    */
-  drain: (socket: Pointer, into: Frames, limit: number) => number
+  drain: (socket: Pointer, into: Frames, limit: number, properties: readonly string[]) => number
   /**
    * Receives one frame. If it fits into `target` and is the last frame of its message, writes it there and
    * returns its size. Otherwise returns the frame as a Buffer, or -errno on failure. Sets `more[0]` to

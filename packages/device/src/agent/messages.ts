@@ -30,8 +30,8 @@ export interface AgentResult<T> {
 /**
  * The remote methods of an agent. `device` is the device's name, and `caller` holds the session state that
  * the client relies on. The client stores this state, so that another agent can restore it or report its
- * loss. All clients that omit `caller` are treated as a single caller. Clients set `readsWarnings`, because an
- * agent of 0.3.12 would otherwise throw a warning as an error.
+ * loss. Generic clients, such as `czmq-remote call`, omit `caller`, and are treated as a single caller.
+ * The argument `unused` is ignored, but peers of 0.4.0 send and expect `caller` after it.
  */
 export interface AgentApi {
   version(): number
@@ -61,7 +61,7 @@ export interface AgentApi {
   save(
     device: string,
     options?: SentConfigureOptions,
-    readsWarnings?: boolean,
+    unused?: unknown,
     caller?: Caller,
   ): Promise<AgentResult<null>>
   backup(
@@ -73,7 +73,7 @@ export interface AgentApi {
   transfer(device: string, sent: SentTransfer, caller?: Caller): Promise<AgentResult<CopyOutcome>>
   enter(device: string, mode: string, caller?: Caller): Promise<AgentResult<null>>
   open(device: string, caller?: Caller): Promise<AgentResult<null>>
-  close(device: string, readsWarnings?: boolean, caller?: Caller): Promise<AgentResult<null>>
+  close(device: string, unused?: unknown, caller?: Caller): Promise<AgentResult<null>>
 }
 
 /** Validates a `Caller` object from a peer. Returns a copy, or null if the value is missing or invalid. */

@@ -3,8 +3,11 @@ import { execFile, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { lstatSync, readdirSync, readFileSync, rmSync, watch, writeFileSync } from 'node:fs'
 import { promisify } from 'node:util'
+import type { Hook } from '@czmq/remote'
 import { until } from '../../../../test/helpers/until.ts'
+import { startAgentFor } from '../bed/agent.ts'
 import { czmqDevice } from '../bed/command.ts'
+import { withDaemonHook } from '../bed/daemon-hook.ts'
 import { testFolder } from '../bed/folder.ts'
 import { describeWithHost } from '../bed/linux-host.ts'
 import { ROUTES, useRoutes } from '../bed/routes.ts'
@@ -188,6 +191,22 @@ describeWithHost('the option inPlace', (server) => {
     const [host, options] = [open('ssh2'), { ...UNCHECKED, inPlace: true, protocol: 'scp' } as const]
     await host.upload(`${near}/a`, far, options)
     equal(sh(far, 'cat hard'), 'new\n')
+  })
+
+  it('is applied for a client of 0.4.0, which sends its folder under another name', async () => {
+    prepare('echo new >a', 'echo old >a; ln a hard')
+    let isRenamed = false
+    const rename: Hook = ({ method, args }, next) => {
+      const sent = Object(Object.values(args)[1])
+      if (method === 'transfer') {
+        sent.inPlaceSource = sent.folderSource
+        isRenamed = delete sent.folderSource
+      }
+      return next()
+    }
+    const { host, stop } = await withDaemonHook(rename, () => startAgentFor(server.placeOf('ada')))
+    await host.upload(near, far, IN_PLACE).finally(stop)
+    deepEqual([isRenamed, sh(far, 'cat hard')], [true, 'new\n'])
   })
 
   it('must be a boolean', () =>

@@ -38,8 +38,8 @@ export async function downloadFolder(
 
   report(0, totalSize(entries))
   const copies = new FileCopies(entries, job)
-  await copies.copyRemaining(({ path, size }, { index, addBytes, progress }) =>
-    readRemoteFile(
+  await copies.copyRemaining(async ({ path, size }, { index, addBytes, progress }) => {
+    await readRemoteFile(
       client,
       { name: resolveEntry(remote, path), size, mayShrink: job.hasChecksum },
       (pieces) =>
@@ -47,8 +47,9 @@ export async function downloadFolder(
           Promise.reject(markFatal(error)),
         ),
       progress,
-    ),
-  )
+    )
+    return 'copied'
+  })
   return { root, files: copies.copied, entries }
 }
 

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto'
 import { type EntryFailures, isEntryError } from './entry-failures.ts'
 import { type FolderEntry, forEachConcurrently } from './folder-entries.ts'
-import { FULL_STORAGE_HINT } from './sftp-client.ts'
+import { suggestsFullDisk } from './sftp-status.ts'
 import type { ProgressCallback } from './types.ts'
 import type { UnfinishedFiles } from './unfinished-files.ts'
 
@@ -58,8 +58,11 @@ export interface FileCopy {
   readonly progress: ProgressCallback
 }
 
-/** Copies one file. It may instead resolve to 'postponed', before it has read anything. */
-type Copy = (entry: FolderEntry, file: FileCopy) => Promise<unknown>
+/** A 'postponed' file has not been read, and remains for the next call of `copyRemaining`. */
+type CopyResult = 'copied' | 'postponed'
+
+/** Copies one file. */
+type Copy = (entry: FolderEntry, file: FileCopy) => Promise<CopyResult>
 
 /** Copies the files of a folder, and reports the progress of all of them together. */
 export class FileCopies {
@@ -113,7 +116,7 @@ export class FileCopies {
     return (
       !inPlace &&
       isEntryError(error) &&
-      error.message.endsWith(FULL_STORAGE_HINT) &&
+      suggestsFullDisk(error) &&
       unfinished.partial.size <= unfinished.inPlaceCount
     )
   }

@@ -115,9 +115,12 @@ class FolderUpload {
       const old = isNew ? null : await client.lstat(upload.remote)
       const need = old?.kind === 'file' ? this.#chooseWay(entry.path, old) : null
       if (need === 'postponed') return need
-      if (need === 'required') return replacer.writeInPlace(upload, old)
-      if (need === 'preferred' && (await replacer.tryInPlace(upload, old))) return
-      return file.isRetry ? replacer.writeOnFullDisk(upload, old) : replacer.writeFile(upload, old)
+      if (need === 'preferred' && (await replacer.tryInPlace(upload, old))) return 'copied'
+
+      if (need === 'required') await replacer.writeInPlace(upload, old)
+      else if (file.isRetry) await replacer.writeOnFullDisk(upload, old)
+      else await replacer.writeFile(upload, old)
+      return 'copied'
     })
     if (!this.#copies.isDone) return false
 

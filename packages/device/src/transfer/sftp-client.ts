@@ -1,4 +1,3 @@
-import { TransferFailed } from '../target/errors.ts'
 import type { Request } from '../transport/channel.ts'
 import { markFatal } from './entry-failures.ts'
 import {
@@ -7,9 +6,20 @@ import {
   FieldReader,
   malformedReplyError,
   PACKET_TYPE,
+  type Packet,
   type Status,
 } from './sftp-packets.ts'
-import { type BufferedChannel, quoteDeviceText } from './wire.ts'
+import {
+  readStatusCode,
+  STATUS_DENIED,
+  STATUS_EOF,
+  STATUS_NO_FILE,
+  STATUS_OK,
+  STATUS_UNSUPPORTED,
+  statusError,
+  writeError,
+} from './sftp-status.ts'
+import type { BufferedChannel } from './wire.ts'
 
 /** The request that starts SFTP. */
 export const SFTP_REQUEST: Request = {
@@ -23,22 +33,7 @@ export const SAFE_REQUEST_BYTES = 32_768
 /** The largest data size per request that is ever used. */
 const MAX_REQUEST_BYTES = 261_120
 
-const STATUS_OK = 0
-const STATUS_EOF = 1
-const STATUS_NO_FILE = 2
-const STATUS_DENIED = 3
-const STATUS_UNSUPPORTED = 8
-
-/** The end of the message for a write that has failed without a reason. SFTP 3 has no code for a full disk. */
-export const FULL_STORAGE_HINT = '. Its storage may be full'
-const STATUS_MESSAGES = ['', 'End of file', 'No such file', 'Permission denied']
 const FOLLOWED_LINK: Status = { kind: 'link', isFollowed: true, size: null, mode: 0o777, owner: null }
-
-interface Packet {
-  readonly type: number
-  /** The bytes after the request id. For a data packet, the length prefix is removed too. */
-  readonly body: Uint8Array[]
-}
 
 /** Sends SFTP requests and matches them with their replies, which may arrive in any order. */
 export class SftpClient {
@@ -167,8 +162,13 @@ export class SftpClient {
    */
   async awaitSuccess(id: number, what: string): Promise<void> {
     const reply = await this.#awaitReply(id)
-    if (readStatusCode(reply) !== STATUS_OK)
-      throw statusError(reply, what, what.endsWith('written') ? FULL_STORAGE_HINT : '')
+    if (readStatusCode(reply) !== STATUS_OK) throw statusError(reply, what)
+  }
+
+  /** Like {@link awaitSuccess}, for a request that stores data: a write, or the close of a written file. */
+  async awaitWritten(id: number, what: string): Promise<void> {
+    const reply = await this.#awaitReply(id)
+    if (readStatusCode(reply) !== STATUS_OK) throw writeError(reply, what)
   }
 
   /** Resolves to the data of a read request, or to null at the end of the file. */
@@ -294,19 +294,4 @@ export class SftpClient {
     const fields = await this.#awaitOptional(this.send(PACKET_TYPE.realpath, path), PACKET_TYPE.name)
     return fields?.uint32() ? fields.bytes().toString() : path
   }
-}
-
-function readStatusCode({ type, body }: Packet): number {
-  if (type !== PACKET_TYPE.status) throw malformedReplyError()
-  return new FieldReader(body).uint32()
-}
-
-function statusError(reply: Packet, what: string, guess = ''): TransferFailed {
-  const code = readStatusCode(reply)
-  const fields = new FieldReader(reply.body)
-  fields.uint32()
-  const reason =
-    (fields.isEmpty ? '' : fields.bytes().toString()) || STATUS_MESSAGES[code] || `status ${code}`
-  const hint = reason === 'Failure' ? guess : ''
-  return new TransferFailed(`${what} on the device: ${quoteDeviceText(reason)}${hint}`, { delivered: true })
 }

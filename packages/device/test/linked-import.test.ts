@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import { buildSync } from 'esbuild'
-import { freshFolder } from '../../../../test/helpers/folder.ts'
-import { assertImportFollowsLink } from '../../../../test/helpers/linked-module.ts'
-import { describeIf } from '../../../../test/helpers/skip.ts'
+import { freshFolder } from '../../../test/helpers/folder.ts'
+import { assertImportFollowsLink } from '../../../test/helpers/linked-module.ts'
+import { describeIf } from '../../../test/helpers/skip.ts'
 
 const ACTIONS = {
   'the command has examined its stdout': `import { installSignalHandlers } from './cli/ending.ts'
@@ -14,7 +14,7 @@ const ACTIONS = {
 /** Bundles statements with the package's sources, whose functions the built package does not export. */
 function bundle(contents: string): string {
   const { outputFiles } = buildSync({
-    stdin: { contents, resolveDir: join(import.meta.dirname, '../../src') },
+    stdin: { contents, resolveDir: join(import.meta.dirname, '../src') },
     bundle: true,
     write: false,
     format: 'esm',

@@ -21,9 +21,8 @@ export function warnOnce(text: string, options: WarningOptions): void {
 
 /** Records a warning, and returns whether it should be emitted. */
 export function isFirstWarning({ code, source = process, key = '' }: WarningOptions): boolean {
-  const keysByCode = emitted.get(source) ?? new Map<string, Set<string>>()
-  const keys = keysByCode.get(code) ?? new Set<string>()
+  const keys = emitted.getOrInsertComputed(source, () => new Map()).getOrInsertComputed(code, () => new Set())
   if (keys.has(key) || keys.size >= MAX_WARNINGS) return false
-  emitted.set(source, keysByCode.set(code, keys.add(key)))
+  keys.add(key)
   return true
 }

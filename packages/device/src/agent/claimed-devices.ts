@@ -122,7 +122,7 @@ export class ClaimedDevices {
     const wanted = this.#assignedDevices()
     for (const [name, managed] of this.#managedDevices)
       if (!wanted.has(name) && !managed.isEnding) this.#handOver(name, managed)
-    const others = [...wanted].filter((name) => !this.#managedDevices.has(name))
+    const others = [...wanted.difference(this.#managedDevices)]
     const forgotten = await this.#holders.findPossiblyHeld(others)
     const all = [...this.#managedDevices.keys(), ...others.filter((name) => !forgotten.has(name))]
     await Promise.all(all.map((name) => this.#renew(name, self)))

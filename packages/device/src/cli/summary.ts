@@ -29,9 +29,8 @@ export function formatSummary(results: readonly Result[], isSingle: boolean): st
 
 /** Formats long outputs as blocks. Identical outputs are printed once. */
 function formatBlocks(results: readonly Result[]): string[] {
-  const names = new Map<string, string[]>()
-  for (const { device, text } of results) names.set(text, [...(names.get(text) ?? []), device])
-  return [...names].map(([text, devices]) => formatBlock(devices.join(', '), text))
+  const groups = Map.groupBy(results, ({ text }) => text)
+  return [...groups].map(([text, group]) => formatBlock(group.map(({ device }) => device).join(', '), text))
 }
 
 /** Formats text under a heading. */

@@ -36,10 +36,7 @@ export function groupStatements(
   const groups = new Map<string, Statement[]>()
   for (const each of statements) {
     const name = groupOf(each)
-    if (name === null) continue
-    const group = groups.get(name) ?? []
-    group.push(each)
-    groups.set(name, group)
+    if (name !== null) groups.getOrInsert(name, []).push(each)
   }
   return groups
 }

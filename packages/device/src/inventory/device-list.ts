@@ -72,9 +72,7 @@ function collectGroups(yaml: Yaml, content: Values, warn: Warn): Map<string, str
   const groups = new Map<string, string[]>()
   for (const [group, members] of Object.entries(content))
     for (const name of isGroup(members) ? members.map(String) : []) {
-      const known = groups.get(name) ?? []
-      known.push(group)
-      groups.set(name, known)
+      groups.getOrInsert(name, []).push(group)
       if (!Object.hasOwn(content, name) || isGroup(content[name]))
         warn(
           { file: yaml.file, line: yaml.lineOf(content, group) },

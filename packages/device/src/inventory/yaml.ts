@@ -207,7 +207,7 @@ class Converter {
   #merge(values: Map<string, unknown>, others: unknown, key: Node): void {
     for (const other of [others].flat()) {
       if (!isRecord(other)) throw this.#errorAt(key, '<< must be followed by an object, or a list of objects')
-      for (const [name, value] of Object.entries(other)) if (!values.has(name)) values.set(name, value)
+      for (const [name, value] of Object.entries(other)) values.getOrInsert(name, value)
     }
   }
 

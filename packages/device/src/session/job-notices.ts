@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../shared/src/bounded-map.ts'
 import { readStatement } from './shell-syntax.ts'
 import type { Statement } from './statement.ts'
 
@@ -21,7 +22,7 @@ const MAX_WORDS = 10_000
  * with `&`.
  */
 export class JobNotices {
-  readonly #words = new Set<string>()
+  readonly #words = new BoundedMap<string, true>(MAX_WORDS)
 
   /** Returns the text without job notices. Output that precedes a notice on the same line is kept. */
   remove(text: string, statement: Statement): string {
@@ -40,11 +41,7 @@ export class JobNotices {
   }
 
   #remember(text: string): void {
-    for (const word of text.match(/\w+/g) ?? []) {
-      this.#words.delete(word)
-      this.#words.add(word)
-    }
-    for (const oldest of this.#words) if (this.#words.size > MAX_WORDS) this.#words.delete(oldest)
+    for (const word of text.match(/\w+/g) ?? []) this.#words.set(word, true)
   }
 
   #find(line: string, { hasJob }: Statement): RegExpExecArray | null {

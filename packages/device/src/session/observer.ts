@@ -188,9 +188,8 @@ export class Observer {
   }
 
   #emit(topic: Topic, text: string): void {
-    // Call each listener inside a promise, to catch both exceptions and the rejections of async listeners
     for (const each of [...this.#listeners[topic]])
-      new Promise((resolve) => resolve(each.listener(text))).catch((error: unknown) => {
+      Promise.try(() => each.listener(text)).catch((error: unknown) => {
         if (!each.hasFailed) warnOfFailedListener(error)
         each.hasFailed = true
       })

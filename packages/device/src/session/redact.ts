@@ -45,9 +45,9 @@ export class Redactor {
     const start = Math.max(0, text.length - 4 * MAX_SECRET_LENGTH)
     const at = text.slice(start).search(begun)
     if (at < 0) return text.length
-    const around = [...text.matchAll(whole)].find(
-      ({ index, 0: found }) => index <= start + at && index + found.length > start + at,
-    )
+    const around = text
+      .matchAll(whole)
+      .find(({ index, 0: found }) => index <= start + at && index + found.length > start + at)
     return around?.index ?? start + at
   }
 

@@ -19,8 +19,7 @@ export class ShellFunctions {
     for (const each of all) {
       const { functionName: name } = each
       if (name === undefined) continue
-      if (!this.#newBodies.has(name)) this.#newBodies.set(name, [])
-      this.#newBodies.get(name)?.push(each)
+      this.#newBodies.getOrInsert(name, []).push(each)
     }
     this.#bodies = new Map(earlier ? earlier.#bodies : [])
     // Keep the old body as well as the new one. The redefinition may not take effect, because it may be

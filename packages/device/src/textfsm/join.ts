@@ -32,10 +32,7 @@ function join(
   const identify = (row: Row, index: number) =>
     JSON.stringify(keys.length > 0 ? keys.map((key) => row[key]) : index)
   const known = new Map<string, Row>()
-  for (const [index, row] of others.entries()) {
-    const id = identify(row, index)
-    if (!known.has(id)) known.set(id, row)
-  }
+  for (const [index, row] of others.entries()) known.getOrInsert(identify(row, index), row)
   for (const [index, row] of rows.entries()) {
     const other = known.get(identify(row, index))
     for (const name of added) row[name] = other?.[name] ?? ''

@@ -128,7 +128,7 @@ export class Ssh2Multiplexer implements Multiplexer {
   #limitUnread(): void {
     const isFull = (each: SessionChannel) =>
       each.readableLength + each.stderr.readableLength > MAX_UNREAD_BYTES
-    if (this.#isPaused === [...this.#channels].some(isFull)) return
+    if (this.#isPaused === this.#channels.values().some(isFull)) return
     this.#isPaused = !this.#isPaused
     this.#connection.pauseConnection(this.#isPaused)
   }

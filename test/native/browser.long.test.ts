@@ -68,7 +68,7 @@ describeWith('Chromium', hasBrowser, 'ws:// with a web page', function () {
     assert.equal(await page.evaluate('peer.text()').finally(() => clearInterval(timer)), 'sky clear')
   })
 
-  describePatched('using a native package', () => {
+  describePatched('using the patched library', () => {
     it('passes frames that the browser splits into fragments', async () => {
       using server = new Router({ linger: 0 })
       await connectPage(server)

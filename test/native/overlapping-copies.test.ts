@@ -8,7 +8,7 @@ import { runCode } from '../helpers/child.ts'
 import { describePatched } from '../helpers/patched.ts'
 import { preload } from '../helpers/preload.ts'
 
-describePatched("the native package, with Apple's rules for overlapping copies,", () => {
+describePatched("the patched library, with Apple's rules for overlapping copies,", () => {
   let env: NodeJS.ProcessEnv
 
   before(function () {

@@ -7,7 +7,7 @@ import { library } from '../../src/raw/library/library.ts'
 import { describePatched } from '../helpers/patched.ts'
 import { portOf } from '../helpers/port.ts'
 
-describePatched('the library of the native packages', () => {
+describePatched('the patched library', () => {
   it('has the draft functions of libczmq', () => {
     assert.equal(C.zmq_has('draft'), 1)
     for (const name of ['zsock_new_server', 'zframe_group', 'zcert_unset_meta'])

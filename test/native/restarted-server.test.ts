@@ -30,7 +30,7 @@ async function work(worker: Worker, count: number, reply?: () => Promise<void>):
 }
 
 const describeWithReset = describeIf(
-  'the native package, and a system that keeps its buffer after a reset',
+  'the patched libzmq, and a system that keeps its buffer after a reset',
   isPatched && process.platform === 'linux',
 )
 

@@ -62,7 +62,7 @@ async function outlastHeartbeatTimeout(): Promise<void> {
   await once(await connectPeer(witness), 'close')
 }
 
-describePatched('a slow receiver with a native package', () => {
+describePatched('a slow receiver with the patched library', () => {
   afterEach(async () => {
     closeAll()
     // Monitors close after their sockets

@@ -3,7 +3,7 @@ import { Authenticator, Context, Pull, Push } from '../../src/index.ts'
 import { describePatched } from '../helpers/patched.ts'
 import { MECHANISMS } from '../security/authentication.ts'
 
-describePatched('a client that gets ZAP status 300, with a native package,', () => {
+describePatched('a client that gets ZAP status 300, with the patched library,', () => {
   for (const [mechanism, optionsOf] of Object.entries(MECHANISMS))
     for (const transport of ['tcp', 'ws'])
       for (const binder of ['server', 'client']) {

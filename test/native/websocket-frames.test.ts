@@ -40,7 +40,7 @@ async function exchange(endpoint: string, frames: Buffer[], protocol = 'ZWS2.0')
   return Buffer.concat([head, await buffer(peer)])
 }
 
-describePatched('a ws:// socket of a native package', () => {
+describePatched('a ws:// socket of the patched library', () => {
   it('reassembles fragments, and answers a PING between fragments with the same payload', async () => {
     using server = new Pull()
     const endpoint = await server.bind('ws://127.0.0.1:*')

@@ -32,7 +32,7 @@ function upgrade(endpoint: string, connection: string, more = {}): Promise<unkno
   })
 }
 
-describePatched('the ws:// transport of a native package', () => {
+describePatched('the ws:// transport of the patched library', () => {
   it("accepts a Connection header that lists Upgrade, as Firefox's does, and refuses any other", async () => {
     using server = new Pull()
     const endpoint = await server.bind('ws://127.0.0.1:*')

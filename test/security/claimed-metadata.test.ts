@@ -45,7 +45,7 @@ describe('metadata that a client sends in its handshake', () => {
     return NAMES.map((name) => message.metadata(name))
   }
 
-  it('is accepted without an authenticator, except for Peer-Address, and User-Id with the native package', async () => {
+  it('is accepted without an authenticator, except for Peer-Address, and User-Id with the patched library', async () => {
     assert.deepEqual(await told(), [isPatched ? null : 'admin', 'staff', '127.0.0.1'])
   })
 
@@ -94,7 +94,7 @@ describe('the metadata of a message:', () => {
     assert.equal(message.metadata('User-Id'), isPatched ? null : 'admin')
   })
 
-  it("a polled ROUTER's first frame has metadata only with the native package or libzmq 4.3.5", async () => {
+  it("a polled ROUTER's first frame has metadata only with the patched library or libzmq 4.3.5", async () => {
     const server = zsocket.new(scene.context.handle, zmq.ROUTER)
     using client = new Dealer({ context: scene.context })
     client.connect(`tcp://127.0.0.1:${zsocket.bind(server, ANY)}`)

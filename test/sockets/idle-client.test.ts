@@ -61,7 +61,7 @@ async function connectAndIdle(client: Socket, server: Socket): Promise<void> {
   for await (const _ of on(outer, 'data')) if (++replies === 2) break
 }
 
-describePatched('a server with an idle client, with a native package,', () => {
+describePatched('a server with an idle client, with the patched library,', () => {
   useAuthenticatedContext()
   for (const mechanism of ['CURVE', 'PLAIN'] as const)
     for (const [Server, Client] of [

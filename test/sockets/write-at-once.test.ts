@@ -1,4 +1,4 @@
-// With the native package, the sending thread writes a request or reply itself if its connection is idle. These
+// With the patched library, the sending thread writes a request or reply itself if its connection is idle. These
 // are the states in which it must leave that to the I/O thread.
 
 import assert from 'node:assert/strict'
@@ -26,7 +26,7 @@ function isIoAsleep(): boolean {
 }
 
 describeOnLinux('a message that follows a received one', () => {
-  describePatched('with the native package', () => {
+  describePatched('with the patched library', () => {
     let server: Server
     let links: Socket[]
     beforeEach(() => {

@@ -88,7 +88,7 @@ export function describeScripts(count: number): void {
     it('in both directions, also through a proxy', check(bothDirections))
     it('between a Router and its peers', check(routing))
     it('while peers end or are disconnected', check(endingPeers))
-    itIf('the native package', isPatched)('when peers leave with unread messages', check(departures))
+    itIf('the patched libzmq', isPatched)('when peers leave with unread messages', check(departures))
     itIf('draft sockets', capability.draft === true)('to a Dish that changes its groups', check(groups))
     it('as the reply to its own request', check(requests))
     it('with version 5 sockets that pause', check(version5))

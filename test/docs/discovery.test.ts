@@ -10,6 +10,14 @@ import { freshFolder } from '../helpers/folder.ts'
 import { describeNetwork, useNetwork } from '../zbeacon/network.ts'
 import { programsOf } from './blocks.ts'
 
+/** Collects garbage, and then prints the number of live beacons. The service keeps no reference to its beacon. */
+const COLLECT = `
+  import { liveHandles } from '$src/index.ts'
+  import { collectRepeatedly } from '$test/helpers/gc.ts'
+  await collectRepeatedly(5)
+  console.log(liveHandles('zbeacon'))
+`
+
 describeNetwork('the programs with zbeacon in the guide', () => {
   useNetwork()
   const folder = freshFolder()
@@ -35,6 +43,18 @@ describeNetwork('the programs with zbeacon in the guide', () => {
     const found = await runClient(50_000).finally(() => child.kill('SIGTERM'))
     assert.deepEqual(found, { code: 0, signal: null, stdout: 'found you\n', stderr: '' })
     assert.deepEqual(await served, { code: 0, signal: null, stdout: '', stderr: '' })
+  })
+
+  it('find each other after a garbage collection', async () => {
+    const collected = Promise.withResolvers<ChildProcess>()
+    const served = runCode(service.replace(/^(?=while )/m, COLLECT), {
+      cwd: folder(),
+      onOutput: (_, child) => collected.resolve(child),
+    })
+    const child = await Promise.race([collected.promise, served.then(({ stderr }) => assert.fail(stderr))])
+    const found = await runClient(50_000).finally(() => child.kill('SIGTERM'))
+    assert.deepEqual(found, { code: 0, signal: null, stdout: 'found you\n', stderr: '' })
+    assert.deepEqual(await served, { code: 0, signal: null, stdout: '1\n', stderr: '' })
   })
 
   it('give up without a service', async () => {

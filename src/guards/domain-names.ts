@@ -1,4 +1,5 @@
 import { CzmqError } from '../common/errors.ts'
+import { SocketField } from '../raw/records/socket-record.ts'
 import type { Pointer } from '../raw/types.ts'
 import { endpointsOf } from './endpoint-security.ts'
 import type { SecuredEndpoint } from './missed-restrictions.ts'
@@ -12,7 +13,7 @@ import type { SecuredEndpoint } from './missed-restrictions.ts'
  * The `zapDomain` of each socket of `curveServer`, as the program sees it. The real domain in libzmq is private
  * and must never change, because it identifies the socket's settings.
  */
-export const domainNames: Map<Pointer, string> = new Map()
+export const domainNames: SocketField<string> = new SocketField()
 
 /** The number of open sockets of `curveServer` that have each name, by {@link toKey}. */
 const socketCounts = new Map<string, number>()

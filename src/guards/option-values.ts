@@ -1,6 +1,7 @@
 import { bytes, bytesOrText, flag, INT_MAX, INT_MIN, integer, sizeOf, text } from '../common/arguments.ts'
 import { invalidType, invalidValue, outOfRange } from '../common/errors.ts'
 import type { OptionType, SocketOption } from '../raw/io/socket-options.ts'
+import { findOptionName } from '../raw/io/socket-options.ts'
 
 /** Validates the values of socket options, and encodes them as the bytes that libzmq expects. */
 
@@ -107,4 +108,10 @@ export function toArgumentName(name: string): string {
 
 function toCamelCase(name: string): string {
   return name.replace(/_(\w)/g, (_, letter: string) => letter.toUpperCase())
+}
+
+/** Returns the name of an option in the namespaces; undefined if they do not have it. */
+export function findArgumentName(option: number): string | undefined {
+  const known = findOptionName(option)
+  return known && toArgumentName(known)
 }

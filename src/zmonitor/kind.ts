@@ -1,10 +1,10 @@
 import { endOwnMonitor } from '../endpoints/handshake-watch.ts'
 import type { Source } from '../endpoints/monitors.ts'
 import type { Kind } from '../handles/handle.ts'
-import type { Pointer } from '../raw/types.ts'
+import { SocketField } from '../raw/records/socket-record.ts'
 
 /** The socket that each monitor reports on, by the monitor's pointer. */
-export const sources: Map<Pointer, Source> = new Map()
+export const sources: SocketField<Source> = new SocketField()
 
 export const zmonitorKind: Kind<'zmonitor'> = {
   name: 'zmonitor',
@@ -13,7 +13,6 @@ export const zmonitorKind: Kind<'zmonitor'> = {
   socket: (pointer) => pointer,
   release: (pointer) => {
     const source = sources.get(pointer)
-    sources.delete(pointer)
     if (source) endOwnMonitor(source, pointer, 0)
   },
 }

@@ -1,10 +1,7 @@
 import { releaseWatchIfCrowded } from '../endpoints/handshake-watch.ts'
 import { noteStarted } from '../guards/context-start.ts'
 import { failure } from '../guards/failure.ts'
-import { forgetPeersOf } from '../guards/named-peers.ts'
-import { forgetRequestOptions } from '../guards/relaxed-requests.ts'
 import { refuseScheduling } from '../guards/thread-scheduling.ts'
-import { forgetOptionsOf } from '../guards/unreadable-options.ts'
 import { adopt, pointerOf } from '../handles/handle.ts'
 import { globalContext, isGlobalZctx, type Zsocket, zsocketKind } from '../handles/socket-kinds.ts'
 import { registerSocket } from '../raw/closing/socket-lingers.ts'
@@ -29,9 +26,6 @@ export function createSocket(context: Zctx, type: number): Zsocket {
   noteStarted(context)
   registerSocket(pointer, isGlobalZctx(self) ? null : contextOf(self))
   setSubscriptionDefaults(pointer, type)
-  forgetPeersOf(pointer)
-  forgetRequestOptions(pointer)
-  forgetOptionsOf(pointer)
   return adopt(zsocketKind, pointer, context)
 }
 

@@ -10,6 +10,7 @@ import { readInteger, writeInteger } from '../io/socket-option-access.ts'
 import { addon, unconfiguredAddon, usedAddon } from '../library/addon.ts'
 import { koffi } from '../library/koffi.ts'
 import { markLingerAsChosen } from '../records/attachments.ts'
+import { SocketField } from '../records/socket-record.ts'
 import type { Pointer } from '../types.ts'
 import { startTerminating } from './context-end.ts'
 import { LINGER_MODES } from './default-linger.ts'
@@ -38,7 +39,7 @@ const DISCARDED_MESSAGE =
   'czmq: queued messages were discarded, because no peer took them. Check that the peer is running and accepts this connection. To wait longer, set linger.\n'
 
 /** The open sockets of this thread for which the program has chosen to wait indefinitely. */
-const infiniteLingerSockets = new Set<Pointer>()
+const infiniteLingerSockets = new SocketField<true>()
 /** The longest linger that this thread has set; 0 unless it exceeds `ABNORMAL_EXIT_TIMEOUT_MS`. */
 let maxLingerMs = 0
 let exitStart = 0
@@ -52,7 +53,7 @@ let czmqContext: Pointer | null = null
 /** Records that the program has set the linger of a socket. */
 export function noteLinger(socket: Pointer): void {
   const linger = readInteger(socket, LINGER) ?? 0
-  if (linger < 0) infiniteLingerSockets.add(socket)
+  if (linger < 0) infiniteLingerSockets.set(socket, true)
   else if (linger <= ABNORMAL_EXIT_TIMEOUT_MS) return
   maxLingerMs = Math.max(maxLingerMs, linger < 0 ? Number.POSITIVE_INFINITY : linger)
   addon()?.noteLinger(linger)
@@ -76,7 +77,7 @@ export function chosenLinger(socket: Pointer): number {
  * This socket must then have the limit as its own linger.
  */
 export function limitLingerBeforeClose(socket: Pointer): void {
-  if (infiniteLingerSockets.delete(socket)) markLingerAsChosen(socket)
+  if (infiniteLingerSockets.has(socket)) markLingerAsChosen(socket)
   else if (maxLingerMs > 0 && isAbnormalExit() && readInteger(socket, LINGER) === -1) {
     writeInteger(socket, LINGER, ABNORMAL_EXIT_TIMEOUT_MS)
     if (isPatched()) writeInteger(socket, LINGER_MODE, LINGER_MODES.waitsForAnyPeer)

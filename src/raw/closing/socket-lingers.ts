@@ -8,6 +8,7 @@ import { readInteger, writeInteger } from '../io/socket-option-access.ts'
 import { addon } from '../library/addon.ts'
 import { attachmentOf, markLingerAsChosen } from '../records/attachments.ts'
 import { tellOwnPeers } from '../records/own-peers.ts'
+import { SocketField } from '../records/socket-record.ts'
 import type { Pointer } from '../types.ts'
 import { findDefaultLinger, LINGER_MODES, type Linger } from './default-linger.ts'
 import { limitLingerBeforeClose } from './exit-wait.ts'
@@ -26,8 +27,8 @@ export interface LingerContext {
   lingerEnds: LingerEnds
 }
 
-/** An open socket of the namespaces. */
-interface SocketRecord {
+/** What decides the linger of an open socket of the namespaces. */
+interface LingerState {
   /** The pointer by which a worker's cleanup knows the socket. */
   readonly pointer: Pointer
   /** Null for CZMQ's global context. */
@@ -52,7 +53,7 @@ interface GlobalSettings {
 const ENVIRONMENT_KEY = 'czmq:global-linger'
 const MAX_ADDRESSES = 1000
 
-const records = new Map<Pointer, SocketRecord>()
+const states = new SocketField<LingerState>()
 
 function getGlobalSettings(): GlobalSettings {
   return (getEnvironmentData(ENVIRONMENT_KEY) as GlobalSettings | undefined) ?? {}
@@ -61,7 +62,7 @@ function getGlobalSettings(): GlobalSettings {
 /** Records a linger that the program has set for the global context. */
 export function noteGlobalLinger(change: GlobalSettings): void {
   setEnvironmentData(ENVIRONMENT_KEY, { ...getGlobalSettings(), ...change })
-  for (const [socket, record] of records) planWorkerCleanup(socket, record)
+  for (const [socket, state] of states.entries()) planWorkerCleanup(socket, state)
 }
 
 /**
@@ -75,7 +76,7 @@ export function registerSocket(socket: Pointer, context: LingerContext | null, p
   const initialLinger = readInteger(socket, LINGER) ?? 0
   const isSetInZsys = getGlobalSettings().isSetInZsys === true || process.env.ZSYS_LINGER !== undefined
   const hasZsysLinger = context === null && (initialLinger !== 0 || isSetInZsys)
-  records.set(socket, {
+  states.set(socket, {
     pointer,
     context,
     initialLinger,
@@ -85,52 +86,47 @@ export function registerSocket(socket: Pointer, context: LingerContext | null, p
   })
 }
 
-/** Forgets a socket that another thread now owns. */
-export function unregisterSocket(socket: Pointer): void {
-  records.delete(socket)
-}
-
 /** Records that the program has set a socket's linger. */
 export function noteOwnLinger(socket: Pointer): void {
-  const record = records.get(socket)
-  if (!record) return
-  record.hasOwnLinger = true
-  planWorkerCleanup(socket, record)
+  const state = states.get(socket)
+  if (!state) return
+  state.hasOwnLinger = true
+  planWorkerCleanup(socket, state)
 }
 
 /** Records an endpoint that a socket has bound or connected. */
 export function noteLingerEndpoint(socket: Pointer, action: 'bind' | 'connect', endpoint: string): void {
   if (endpoint.startsWith('inproc:')) return
-  const record = records.get(socket)
-  if (!record) return
-  record.addresses ??= new Set()
-  if (action === 'connect' && record.addresses.size < MAX_ADDRESSES) record.addresses.add(endpoint)
-  planWorkerCleanup(socket, record)
+  const state = states.get(socket)
+  if (!state) return
+  state.addresses ??= new Set()
+  if (action === 'connect' && state.addresses.size < MAX_ADDRESSES) state.addresses.add(endpoint)
+  planWorkerCleanup(socket, state)
 }
 
-function chooseLinger(socket: Pointer, record: SocketRecord): Linger {
-  const milliseconds = findChosenLinger(socket, record)
-  if (milliseconds === null && record.addresses) return findDefaultLinger(socket, record.addresses)
+function chooseLinger(socket: Pointer, state: LingerState): Linger {
+  const milliseconds = findChosenLinger(socket, state)
+  if (milliseconds === null && state.addresses) return findDefaultLinger(socket, state.addresses)
   return { milliseconds: milliseconds ?? 0, mode: LINGER_MODES.chosen }
 }
 
 /** A context's linger overrides its sockets', except for the global context, which all modules share. */
-function findChosenLinger(socket: Pointer, record: SocketRecord): number | null {
-  const { context, initialLinger } = record
+function findChosenLinger(socket: Pointer, state: LingerState): number | null {
+  const { context, initialLinger } = state
   if (context?.isLingerSet) return context.linger
   const linger = readInteger(socket, LINGER) ?? 0
-  if (record.hasOwnLinger || linger !== initialLinger) return linger
+  if (state.hasOwnLinger || linger !== initialLinger) return linger
   if (context) return null
-  return getGlobalSettings().linger ?? (record.hasZsysLinger ? initialLinger : null)
+  return getGlobalSettings().linger ?? (state.hasZsysLinger ? initialLinger : null)
 }
 
 /** Tells the addon how to close the socket if this worker is terminated. */
-function planWorkerCleanup(socket: Pointer, record: SocketRecord): void {
-  if (isMainThread || !record.addresses) return
-  const { milliseconds, mode } = chooseLinger(socket, record)
-  setTrackedLinger([record.pointer], milliseconds, isPatched() ? mode : LINGER_MODES.chosen)
+function planWorkerCleanup(socket: Pointer, state: LingerState): void {
+  if (isMainThread || !state.addresses) return
+  const { milliseconds, mode } = chooseLinger(socket, state)
+  setTrackedLinger([state.pointer], milliseconds, isPatched() ? mode : LINGER_MODES.chosen)
 
-  const { context } = record
+  const { context } = state
   if (!context?.underlying || context.isLingerSet) return
   const longest = Math.max(context.longestLinger, milliseconds < 0 ? Number.POSITIVE_INFINITY : milliseconds)
   context.longestLinger = longest
@@ -140,14 +136,14 @@ function planWorkerCleanup(socket: Pointer, record: SocketRecord): void {
 /** Calls `end`, which unbinds or disconnects a socket, so that it treats the queues as a close would. */
 export function endWithLinger(socket: Pointer, end: () => void): void {
   tellOwnPeers(socket)
-  const record = records.get(socket)
-  if (!record || !isPatched()) {
+  const state = states.get(socket)
+  if (!state || !isPatched()) {
     end()
     return
   }
 
   const shown = readInteger(socket, LINGER) ?? 0
-  const { milliseconds, mode } = chooseLinger(socket, record)
+  const { milliseconds, mode } = chooseLinger(socket, state)
   writeInteger(socket, LINGER, milliseconds)
   writeInteger(socket, ENDING_MODE, mode)
   try {
@@ -160,17 +156,16 @@ export function endWithLinger(socket: Pointer, end: () => void): void {
 
 /** Sets the linger of a socket that is about to be closed. Returns false if it is not one of the namespaces. */
 export function applyLinger(socket: Pointer): boolean {
-  const record = records.get(socket)
-  if (!record) return false
-  records.delete(socket)
+  const state = states.get(socket)
+  if (!state) return false
 
-  const linger = chooseLinger(socket, record)
+  const linger = chooseLinger(socket, state)
   const { milliseconds, mode } = linger
   limitLingerBeforeClose(socket)
   if (writeInteger(socket, LINGER, milliseconds) !== 0) return true
   if (milliseconds < 0) markLingerAsChosen(socket)
-  if (record.addresses && milliseconds !== 0)
-    noteLingering(record.context?.lingerEnds ?? getGlobalLingerEnds(), linger)
+  if (state.addresses && milliseconds !== 0)
+    noteLingering(state.context?.lingerEnds ?? getGlobalLingerEnds(), linger)
   if (isPatched()) writeInteger(socket, LINGER_MODE, mode)
   if (mode === LINGER_MODES.chosen) return true
 

@@ -5,6 +5,7 @@ import { allocate } from '../binding/memory.ts'
 import { addon } from '../library/addon.ts'
 import { koffi } from '../library/koffi.ts'
 import { library } from '../library/library.ts'
+import { SocketField } from '../records/socket-record.ts'
 import { threadKeys } from '../system/thread-keys.ts'
 import type { Pointer } from '../types.ts'
 
@@ -95,7 +96,7 @@ function tableKey(name: string, value: Pointer): string {
 }
 
 /** For each socket, its key in the cleanup table, and its list of cleanup steps if it has a poller. */
-const sockets = new Map<Pointer, { key: string; list: Pointer | null }>()
+const sockets = new SocketField<{ key: string; list: Pointer | null }>()
 /** Unused 8-byte allocations ("cells"), kept for reuse. Each can hold the pointer of one list. */
 const spareCells: Pointer[] = []
 
@@ -152,7 +153,6 @@ function storeInCell(list: Pointer): Pointer {
 export function closeRegisteredSocket(socket: Pointer): boolean {
   const found = sockets.get(socket)
   if (!cachedTable || !found) return false
-  sockets.delete(socket)
   getFunctions().remove(cachedTable, found.key)
   if (found.list) spareCells.push(found.list)
   return true

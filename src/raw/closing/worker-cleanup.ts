@@ -6,16 +6,17 @@ import { addon, unconfiguredAddon } from '../library/addon.ts'
 import { type Addon, TRACKED_KIND } from '../library/addon-interface.ts'
 import { setErrno } from '../library/errno.ts'
 import { library } from '../library/library.ts'
-import { forgetAttachment, prepareClose } from '../records/attachments.ts'
+import { prepareClose } from '../records/attachments.ts'
+import { dropRecord } from '../records/socket-record.ts'
 import { runJoinable } from '../system/native-threads.ts'
-import { cast, type Pointer } from '../types.ts'
+import { cast, type Pointer, type VoidPointer } from '../types.ts'
 import { closeRegisteredSocket } from './thread-end.ts'
 
 /**
  * Opens sockets and contexts so that they are closed when their worker ends. A terminated worker runs no more
  * JavaScript, so the addon has to close them. The addon also opens them, so that it always knows which are
  * open. In the main thread, these functions call the library directly, and the exit hooks do the closing.
- * `thread-end.ts` has the fallback for workers without the addon.
+ * `thread-end.ts` has the fallback for workers without the addon. Each socket begins and ends without a record.
  */
 function workerAddon(): Addon | null {
   return isMainThread ? null : addon()
@@ -28,9 +29,7 @@ function workerAddon(): Addon | null {
  */
 export function openSocket(context: Pointer, type: number, linger: number | null): Pointer<'void'> | null {
   const opened = workerAddon()?.openSocket(TRACKED_KIND.plain, context, type, linger)
-  return opened === undefined
-    ? (native.zmq_socket(context, type) as Pointer<'void'> | null)
-    : pointerOrNull(opened)
+  return withoutRecord(opened === undefined ? native.zmq_socket(context, type) : pointerOrNull(opened))
 }
 
 /**
@@ -39,13 +38,15 @@ export function openSocket(context: Pointer, type: number, linger: number | null
  */
 export function openMonitorPair(context: Pointer): Pointer | null {
   const opened = workerAddon()?.openSocket(TRACKED_KIND.monitor, context, PAIR, null)
-  return opened === undefined ? native.zmq_socket(context, PAIR) : pointerOrNull(opened)
+  return withoutRecord(opened === undefined ? native.zmq_socket(context, PAIR) : pointerOrNull(opened))
 }
 
 /** Closes a socket from {@link openSocket}, or one that is registered for closing when this thread ends. */
 export function closeSocket(socket: Pointer): void {
-  if (!prepareClose(socket, 'defer')) return
-  if (!workerAddon()?.closeSocket(socket) && !closeRegisteredSocket(socket)) native.zmq_close(socket)
+  const mustClose = prepareClose(socket, 'defer')
+  if (mustClose && !workerAddon()?.closeSocket(socket) && !closeRegisteredSocket(socket))
+    native.zmq_close(socket)
+  dropRecord(socket)
 }
 
 /**
@@ -53,31 +54,42 @@ export function closeSocket(socket: Pointer): void {
  */
 export function openCzmqSocket(type: number): Pointer<'void'> | null {
   const opened = workerAddon()?.openSocket(TRACKED_KIND.counted, 0n, type, null)
-  return opened === undefined ? native.zsys_socket(type, null, 0) : pointerOrNull(opened)
+  return withoutRecord(opened === undefined ? native.zsys_socket(type, null, 0) : pointerOrNull(opened))
 }
 
 /** Closes a socket from {@link openCzmqSocket}. */
 export function closeCzmqSocket(socket: Pointer): void {
   prepareClose(socket, 'wait')
   if (!workerAddon()?.closeSocket(socket)) native.zsys_close(socket, null, 0)
+  dropRecord(socket)
 }
 
 /** Opens a `zsock_t`. libczmq aborts the process if the socket cannot be created. */
 export function openZsock(type: number): Pointer<'zsock_t'> {
   const opened = workerAddon()?.openSocket(TRACKED_KIND.zsock, 0n, type, null)
-  return opened === undefined ? native.zsock_new(type) : cast<'zsock_t'>(opened as unknown as Pointer)
+  const zsock = opened === undefined ? native.zsock_new(type) : cast<'zsock_t'>(opened as unknown as Pointer)
+  dropRecord(native.zsock_resolve(zsock) ?? zsock)
+  return zsock
 }
 
 /** Destroys a socket from {@link openZsock}. */
-export function closeZsock(socket: Pointer<'zsock_t'>): void {
-  prepareClose(native.zsock_resolve(socket) ?? socket, 'wait')
-  if (!workerAddon()?.closeSocket(socket)) native.zsock_destroy([socket])
+export function closeZsock(zsock: Pointer<'zsock_t'>): void {
+  const socket = native.zsock_resolve(zsock) ?? zsock
+  prepareClose(socket, 'wait')
+  if (!workerAddon()?.closeSocket(zsock)) native.zsock_destroy([zsock])
+  dropRecord(socket)
 }
 
-/** Cancels the cleanup of a socket, because another thread now owns it. */
+/** Cancels the cleanup of a socket and drops its record, because another thread now owns it. */
 export function untrackSocket(socket: Pointer): void {
-  forgetAttachment(socket)
+  dropRecord(socket)
   workerAddon()?.forget(socket)
+}
+
+/** Returns a new socket. A record at its pointer belongs to a socket that C code has closed. */
+function withoutRecord(socket: VoidPointer | null): Pointer<'void'> | null {
+  if (socket) dropRecord(socket)
+  return socket && cast<'void'>(socket)
 }
 
 function pointerOrNull(opened: bigint | number): Pointer<'void'> | null {

@@ -8,7 +8,7 @@ import { hasMoreFrames, receiveBytes } from '../io/messages.ts'
 import { poll } from '../io/poll.ts'
 import { cast, type Pointer, type Ref } from '../types.ts'
 import type { CompatFunction } from './composition.ts'
-import { addUser } from './context-users.ts'
+import { addUsingSocket } from './context-users.ts'
 import { closeSocket } from './zctx-end.ts'
 import { contextOf, startContext } from './zctx-state.ts'
 
@@ -87,7 +87,7 @@ function create(ctx: Pointer, socket: Pointer, events: number): Pointer<'zmonito
 
   for (const option of [zmq.LINGER, zmq.RCVHWM]) native.zmq_setsockopt(pair, option, new Uint8Array(4), 4)
   context.sockets.add(pair)
-  addUser(pair, context.handle?.deref())
+  addUsingSocket(pair, context.handle?.deref())
 
   if (!connect(socket, pair, events)) {
     closeSocket(context, pair)

@@ -5,12 +5,12 @@ import { releaseEndedPipes, typeOf } from '../io/socket-state.ts'
 import { addon } from '../library/addon.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
-import { forgetPlaces, notePlace, tellOwnPeers } from './own-peers.ts'
-import { enforcingServers } from './zap-servers.ts'
+import { notePlace, parsePlace, tellOwnPeers } from './own-peers.ts'
+import { SocketField } from './socket-record.ts'
 
 /** Tracks sockets that were bound, connected or monitored, and prepares them for closing. */
 
-/** The recorded state of an open socket in this thread. */
+/** The state of an open socket that was bound, connected or monitored. */
 export interface Attachment {
   /**
    * The socket's endpoints, in the format of `native/threads/delivery-inference.c`: `>port` if it connects,
@@ -37,25 +37,20 @@ const TYPES_WITHOUT_DELIVERY: readonly number[] = [PULL, SUB, DISH, STREAM]
 /** The longest finite linger, about 25 days. */
 const MAX_LINGER_MS = 2 ** 31 - 1
 
-const attachments = new Map<Pointer, Attachment>()
+const attachments = new SocketField<Attachment>()
 let cachedMustInferLinger: boolean | undefined
 
-/** Returns a socket's record. The socket must be closed by the functions of `worker-cleanup.ts`. */
+/** Returns a socket's attachment. The socket must be closed by the functions of `worker-cleanup.ts`. */
 export function attachmentOf(socket: Pointer): Attachment {
-  let found = attachments.get(socket)
-  if (!found) {
-    found = {
-      endpoints: new Set(),
-      count: 0,
-      hasConnected: false,
-      usesInproc: false,
-      isWatched: false,
-      hasDefaultLinger: false,
-      beforeClose: null,
-    }
-    attachments.set(socket, found)
-  }
-  return found
+  return attachments.getOrInsertComputed(socket, () => ({
+    endpoints: new Set(),
+    count: 0,
+    hasConnected: false,
+    usesInproc: false,
+    isWatched: false,
+    hasDefaultLinger: false,
+    beforeClose: null,
+  }))
 }
 
 /** Records an endpoint that a socket was bound or connected to. */
@@ -69,7 +64,7 @@ export function noteEndpoint(socket: Pointer, action: 'bind' | 'connect', endpoi
   attachment.hasConnected ||= action === 'connect'
   notePlace(socket, action, endpoint)
   if (!mustInferLinger()) return
-  const [, path, port] = /^ipc:\/\/(.+)$|^(?:tcp|wss?):\/\/[^/]*:(\d+)(?:\/|$)/s.exec(endpoint) ?? []
+  const { path, port } = parsePlace(endpoint)
   if (path !== undefined) attachment.endpoints.add(path)
   if (port !== undefined) attachment.endpoints.add(`${action === 'connect' ? '>' : '<'}${Number(port)}`)
 }
@@ -100,13 +95,10 @@ export function markLingerAsChosen(socket: Pointer): void {
  * and close it later; the result is then false.
  */
 export function prepareClose(socket: Pointer, handshake: 'defer' | 'wait'): boolean {
-  enforcingServers.delete(socket)
   const attachment = attachments.get(socket)
   if (!attachment) return true
-  attachments.delete(socket)
   attachment.beforeClose?.()
   tellOwnPeers(socket)
-  forgetPlaces(socket)
   if (attachment.hasConnected || attachment.endpoints.size > 0) prepareDelivery(socket, attachment)
   if (!attachment.isWatched) return true
   return !addon()?.closeWatched(socket, Number(handshake === 'defer'), Number(hasOnePeer(attachment)))
@@ -132,10 +124,4 @@ function prepareDelivery(socket: Pointer, { endpoints, hasConnected, hasDefaultL
 /** Whether a socket has ever connected to an address other than `inproc://`. */
 export function hasConnected(socket: Pointer): boolean {
   return attachments.get(socket)?.hasConnected === true
-}
-
-/** Forgets a socket that another thread now owns. */
-export function forgetAttachment(socket: Pointer): void {
-  attachments.delete(socket)
-  forgetPlaces(socket)
 }

@@ -7,6 +7,7 @@ import { isMainThread } from 'node:worker_threads'
 import { isPatched, OWN_PEERS } from '../io/libzmq-build.ts'
 import { writeInteger } from '../io/socket-option-access.ts'
 import type { Pointer } from '../types.ts'
+import { SocketField } from './socket-record.ts'
 
 /** What this thread has done with a port or an ipc path of this machine. */
 interface Place {
@@ -32,11 +33,17 @@ const LOCAL_ADDRESS = /^(?:ipc:|\w+:\/\/(?:127\.|0\.0\.0\.0:|localhost:|\[::1?\]
 
 /** The places that were used last. */
 const places = new Map<string, Place>()
-const sockets = new Map<Pointer, SocketPlaces>()
+const sockets = new SocketField<SocketPlaces>()
+
+/** Returns the ipc path or the port of an endpoint, if it has one. */
+export function parsePlace(endpoint: string): Record<'path' | 'port', string | undefined> {
+  const [, path, port] = /^ipc:\/\/(.+)$|^(?:tcp|wss?):\/\/[^/]*:(\d+)(?:\/|$)/s.exec(endpoint) ?? []
+  return { path, port }
+}
 
 function nameOf(action: 'bind' | 'connect', endpoint: string): string | null {
   if (action === 'connect' && !LOCAL_ADDRESS.test(endpoint)) return null
-  const [, path, port] = /^ipc:\/\/(.+)$|^(?:tcp|wss?):\/\/[^/]*:(\d+)(?:\/|$)/s.exec(endpoint) ?? []
+  const { path, port } = parsePlace(endpoint)
   return path ?? port ?? null
 }
 
@@ -97,9 +104,4 @@ function countOwnPeers({ bind, connect, hasOthers }: SocketPlaces): number {
     count += connects
   }
   return count
-}
-
-/** Forgets a socket that is being closed, or that another thread now owns. */
-export function forgetPlaces(socket: Pointer): void {
-  sockets.delete(socket)
 }

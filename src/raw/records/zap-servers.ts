@@ -11,6 +11,7 @@ import {
 } from '../generated/constants.ts'
 import { readBytes, readInteger } from '../io/socket-option-access.ts'
 import type { Pointer } from '../types.ts'
+import { SocketField } from './socket-record.ts'
 
 /**
  * Tracks the servers of this thread, which are the sockets that authenticate their peers. A server's role is
@@ -41,8 +42,8 @@ const MECHANISMS: Readonly<Record<number, { name: string; option: number }>> = {
  * lingers.
  */
 const roles = new Map<string, ServerRole>()
-/** The names of the open servers whose clients keep retrying while there is no authenticator, by socket. */
-export const enforcingServers: Map<Pointer, string> = new Map()
+/** The names of the open servers whose clients keep retrying while there is no authenticator. */
+export const enforcingServers: SocketField<readonly string[]> = new SocketField()
 
 /** Whether the socket is the side that authenticates its peers. With the NULL mechanism, both sides do. */
 export function isServer(socket: Pointer): boolean {
@@ -76,7 +77,7 @@ export function noteRole(socket: Pointer, address: string, role: ServerRole): vo
   if (!server) return
   const name = serverName(server)
   if (server.mechanism === 'PLAIN' || readInteger(socket, ZAP_ENFORCE_DOMAIN) === 1)
-    enforcingServers.set(socket, name)
+    enforcingServers.set(socket, [name])
   if (roles.get(name) !== 'connects') roles.set(name, role)
 }
 

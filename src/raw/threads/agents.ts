@@ -16,6 +16,7 @@ import { TIME_SLICE_MS } from '../io/interruptible.ts'
 import { bindMessages } from '../io/messages.ts'
 import { poll } from '../io/poll.ts'
 import { lastErrno } from '../library/errno.ts'
+import { SocketField } from '../records/socket-record.ts'
 import { hasRoomForWorker, hasSpareDescriptors } from '../system/headroom.ts'
 import type { Pointer } from '../types.ts'
 import { type AgentData, type Reply, receiveMultipart, sendMultipart } from './agent-link.ts'
@@ -47,8 +48,9 @@ const REPLY_TIMEOUT_MS = 30_000
 /** How long process exit waits for an agent, in milliseconds. */
 const EXIT_TIMEOUT_MS = 3000
 
-const agents = new Map<Pointer, Agent>()
-const czmqSockets = new Set<Pointer>()
+/** The agent of each control socket. */
+const agents = new SocketField<Agent>()
+const czmqSockets = new SocketField<true>()
 let lastId = 0
 
 /** Returns the agent with this control socket. */
@@ -111,12 +113,12 @@ function bindPair(context: Pointer, endpoint: string): Pointer<'void'> {
 function newSocket(context: Pointer): Pointer<'void'> | null {
   if (context !== native.zsys_init() || !closesCzmqSocketsAtExit()) return openSocket(context, PAIR, null)
   const socket = openCzmqSocket(PAIR)
-  if (socket) czmqSockets.add(socket)
+  if (socket) czmqSockets.set(socket, true)
   return socket
 }
 
 function close(socket: Pointer): void {
-  if (czmqSockets.delete(socket)) closeCzmqSocket(socket)
+  if (czmqSockets.has(socket)) closeCzmqSocket(socket)
   else closeSocket(socket)
 }
 
@@ -209,7 +211,6 @@ function createAgentError(errno: number, syscall: string, address?: string): Czm
 export function endAgent(control: Pointer, reason: 'asked' | 'collected' | 'exit'): void {
   const agent = agents.get(control)
   if (!agent) return
-  agents.delete(control)
   const id = String(++lastId)
   try {
     if (sendMultipart(control, [id, 'end', '[]']) && reason !== 'collected')

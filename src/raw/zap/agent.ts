@@ -277,7 +277,7 @@ function sendOpen(
   endpoint: ZapEndpoint,
   { link, settings }: AgentSetup,
 ): number {
-  const held = new Set(enforcingServers.values())
+  const held = new Set([...enforcingServers.values()].flat())
   const report = (step: 'blocking' | 'started' = 'blocking'): void => {
     blockingListeners.delete(report)
     host.post(id, { do: step })

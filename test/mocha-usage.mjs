@@ -2,7 +2,5 @@
 // those files to the ones on its command line.
 
 console.error('Name a test file, as in: npx mocha test/zframe/content.test.ts')
-console.error(
-  'To run the suite, use npm test for the quick tests, and npm run test:long and test:heavy for the others.',
-)
+console.error('To run the quick tests, use npm test. To list the other suites, use npm test -- --list.')
 process.exit(1)

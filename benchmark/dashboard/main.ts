@@ -1,4 +1,4 @@
-// Measures the dashboard in Chromium with many instances: `npm run benchmark:dashboard -- [INSTANCES] [--curve] [--heartbeat MS]`.
+// Measures the dashboard in Chromium with many instances: `npm run benchmark -- dashboard [INSTANCES] [--curve] [--heartbeat MS]`.
 
 import { loadavg } from 'node:os'
 import { setTimeout } from 'node:timers/promises'

@@ -1,4 +1,4 @@
-// Benchmarks @czmq/device: `npm run benchmark:device`.
+// Benchmarks @czmq/device: `npm run benchmark -- device`.
 
 import { spawnSync } from 'node:child_process'
 import { runCommand } from '../method/command.ts'

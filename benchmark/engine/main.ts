@@ -1,4 +1,4 @@
-// Benchmarks @czmq/engine: `npm run benchmark:engine`.
+// Benchmarks @czmq/engine: `npm run benchmark -- engine`.
 
 import { runCommand } from '../method/command.ts'
 import { describePackage, findPythonVersion, installPeers } from '../method/programs.ts'

@@ -1,4 +1,4 @@
-// Benchmarks @czmq/remote: `npm run benchmark:remote`.
+// Benchmarks @czmq/remote: `npm run benchmark -- remote`.
 
 import { randomUUID } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'

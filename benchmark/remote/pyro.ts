@@ -1,4 +1,4 @@
-// Compares the CPU time of calls between Node and Pyro5 with Pyro5 alone: `npm run benchmark:remote -- pyro`.
+// Compares the CPU time of calls between Node and Pyro5 with Pyro5 alone: `npm run benchmark -- remote pyro`.
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { compareJobs, type Sample, warmUp } from '../method/compare.ts'

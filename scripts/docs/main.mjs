@@ -1,4 +1,4 @@
-// `npm run test:docs`: tests the reference that `npm run docs` has built. It checks all links. In headless
+// `npm test -- reference`: tests the reference that `npm run docs` has built. It checks all links. In headless
 // Chromium, it checks that pages render, and that the search finds members by their JavaScript and C names.
 //
 // Without Chromium the browser tests are skipped, or fail if CI=true. `--screenshots` saves PNG files in

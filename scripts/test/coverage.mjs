@@ -1,9 +1,9 @@
-// `npm run coverage`: runs tests on the unbundled sources, writes a report to coverage/, and prints the share of
+// `npm test -- coverage`: runs tests on the unbundled sources, writes a report to coverage/, and prints the share of
 // covered lines for each package.
 //
-//   node scripts/test/coverage.mjs [test files and options for mocha]
+//   npm test -- coverage [test files and options for mocha]
 //
-// Without arguments, it runs the tests of `npm test` and `npm run test:heavy`.
+// Without arguments, it runs the suites quick and heavy.
 
 import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
@@ -25,7 +25,7 @@ process.exitCode = main(process.argv.slice(2))
 /** @param {string[]} args */
 function main(args) {
   rmSync(REPORT_FOLDER, { recursive: true, force: true })
-  const runs = args.length > 0 ? [['--mocha-only', ...args]] : [['--no-checks'], ['--heavy']]
+  const runs = args.length > 0 ? [args] : [['quick', '--no-checks'], ['heavy']]
   const results = runs.map(runTests)
   if (!runNode(['node_modules/c8/bin/c8.js', 'report'])) return 1
   rmSync(COUNTS_FOLDER, { recursive: true, force: true })

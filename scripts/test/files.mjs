@@ -1,6 +1,6 @@
 // Finds the test files, and groups them into processes.
 
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 
 /** @typedef {'quick' | 'long' | 'all'} Extent */
@@ -8,10 +8,7 @@ import { basename, join } from 'node:path'
 
 const TEST_FOLDERS = ['packages/remote/test', 'packages/engine/test', 'packages/device/test', 'test']
 
-/**
- * The suffix of slow tests, such as those of process exit, many processes or long runs of hostile input. `npm
- * run test:long` runs these files. heavy.mjs divides the others between `npm test` and `test:heavy`.
- */
+/** The suffix of slow tests, such as those of process exit, many processes or long runs of hostile input. */
 const LONG_SUFFIX = '.long.test.ts'
 
 /**
@@ -49,19 +46,33 @@ export function readMochaConfig() {
  * @returns {string[]}
  */
 export function listTestFiles(extent) {
-  return TEST_FOLDERS.flatMap(expandPattern).filter(
+  return TEST_FOLDERS.flatMap(listTestsIn).filter(
     (file) => extent === 'all' || file.endsWith(LONG_SUFFIX) === (extent === 'long'),
   )
 }
 
-/** @param {string} pattern a folder, or a glob for all test files below it */
-export function expandPattern(pattern) {
-  const folder = pattern.replace(/\/\*\*.*/, '')
-  if (!existsSync(folder)) return []
-  return readdirSync(folder, { recursive: true, encoding: 'utf8' })
+/** @param {string} place a folder, or a single test file */
+export function listTestsIn(place) {
+  if (place.endsWith('.ts')) return [place]
+  return readdirSync(place, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.test.ts'))
     .sort()
-    .map((name) => join(folder, name))
+    .map((name) => join(place, name))
+}
+
+/**
+ * Whether a word of the command line is a file, a glob or a folder. A folder needs a slash, because a plain
+ * word may be a suite or the value of an option.
+ *
+ * @param {string} word
+ */
+export function namesTests(word) {
+  return !word.startsWith('-') && (word.endsWith('.ts') || (/[\\/]/.test(word) && existsSync(word)))
+}
+
+/** @param {string} place a file, a glob or a folder */
+export function findTests(place) {
+  return existsSync(place) ? listTestsIn(place) : globSync(place).sort()
 }
 
 /**

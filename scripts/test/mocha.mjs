@@ -1,14 +1,18 @@
 // Runs test files in several mocha processes at once, and adds up their results.
 
-import { existsSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
-import { expandPattern, listTestFiles, planJobs } from './files.mjs'
+import { findTests, listTestFiles, namesTests, planJobs } from './files.mjs'
 import { runGroup } from './group.mjs'
-import { listLightTests } from './heavy.mjs'
 import { addResults, EMPTY_RESULT, requireTests } from './judge.mjs'
 import { Progress, showSlowest } from './output.mjs'
 
 /** @typedef {import('./judge.mjs').Result} Result */
+/**
+ * Either names and globs, whose files run in one process that prints each test, or a function, whose files run
+ * in parallel.
+ *
+ * @typedef {string[] | (() => string[])} Selection
+ */
 
 /**
  * The number of parallel mocha processes, at most 8. It is one more than the number of cores, because tests
@@ -17,23 +21,24 @@ import { Progress, showSlowest } from './output.mjs'
 const PROCESS_COUNT = Math.min(availableParallelism() + 1, 8)
 
 /**
- * @param {string[]} args test files, globs for all test files below a folder, `--verbose` and options for mocha;
- *   without files, the files of `extent` run, but not the heavy ones of 'quick'
- * @param {import('./files.mjs').Extent} [extent]
+ * @param {string[]} args files, folders, globs, `--verbose` and options for mocha. Files run in one process,
+ *   and the contents of folders and globs in parallel
+ * @param {Selection} [selection] what runs if `args` names no tests
  * @returns {Promise<Result>}
  */
-export async function runMocha(args, extent = 'all') {
-  const missing = args.filter((arg) => arg.endsWith('.test.ts') && !isPattern(arg) && !existsSync(arg))
+export async function runMocha(args, selection = () => listTestFiles('all')) {
+  const { named = [], options = [] } = Object.groupBy(args, (arg) => (namesTests(arg) ? 'named' : 'options'))
+  const places = named.length > 0 ? named : selection
+  if (typeof places === 'function') return runInGroups(places(), options)
+
+  const missing = places.filter((place) => findTests(place).length === 0)
   if (missing.length > 0) {
-    const problems = missing.map((file) => `mocha: there is no ${file}`)
+    const problems = missing.map((place) => `mocha: there is no ${place}`)
     return { ...EMPTY_RESULT, failed: problems.length, problems }
   }
-  const files = args.filter(isTestFile)
-  const options = args.filter((arg) => !isTestFile(arg) && !isPattern(arg))
-  if (args.some(isPattern))
-    return runInGroups([...files, ...args.filter(isPattern).flatMap(expandPattern)], options)
-  if (files.length === 0)
-    return runInGroups(extent === 'quick' ? listLightTests() : listTestFiles(extent), options)
+
+  const files = [...new Set(places.flatMap(findTests))]
+  if (named.some((place) => !files.includes(place))) return runInGroups(files, options)
   return requireTests(await runGroup({ files }, { options: options.filter((each) => each !== '--verbose') }))
 }
 
@@ -58,14 +63,4 @@ export async function runInGroups(files, args) {
   await Promise.all(Array.from({ length: PROCESS_COUNT }, runJobs))
   if (verbose) showSlowest(result)
   return requireTests(result)
-}
-
-/** @param {string} arg */
-function isPattern(arg) {
-  return arg.endsWith('/**/*.test.ts')
-}
-
-/** @param {string} arg */
-function isTestFile(arg) {
-  return arg.endsWith('.ts') && existsSync(arg)
 }

@@ -58,11 +58,24 @@ export function showSlowest({ times }) {
   printLine(['slowest files:', ...lines].join('\n  '))
 }
 
+/**
+ * Prints the skipped tests, the failures and the totals.
+ *
+ * @param {Result} result
+ * @returns {number} the exit code
+ */
+export function printResult(result) {
+  showSkips(result)
+  showFailures(result)
+  printLine(formatSummary(result))
+  return result.failed === 0 ? 0 : 1
+}
+
 /** @param {Result} result */
-export function showSkips({ skips }) {
-  const needs = new Set(skips.map(({ need }) => need))
-  for (const need of [...needs].sort()) {
-    const titles = new Set(skips.filter((skip) => skip.need === need).map(({ title }) => title))
+function showSkips({ skips }) {
+  const byNeed = Map.groupBy(skips, ({ need }) => need)
+  for (const need of [...byNeed.keys()].sort()) {
+    const titles = new Set(byNeed.get(need)?.map(({ title }) => title))
     printLine([need === null ? 'skipped:' : `skipped without ${need}:`, ...titles].join('\n  '))
   }
 }

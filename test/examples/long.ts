@@ -1,4 +1,4 @@
-/** Runs the examples at large scale: `npm run test:examples`. */
+/** Runs the examples at large scale: `npm test -- examples`. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'

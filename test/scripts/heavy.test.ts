@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { listTestFiles } from '../../scripts/test/files.mjs'
-import { listHeavyTests, listLightTests, readHeavyList } from '../../scripts/test/heavy.mjs'
+import { listHeavyTests, listLightTests, readHeavyList } from '../../scripts/test/selections.mjs'
 
 describe('the heavy test files', () => {
   it('are listed once, in order, and exist as quick files', () => {
@@ -13,7 +13,7 @@ describe('the heavy test files', () => {
     const [light, heavy] = [listLightTests(), listHeavyTests()]
     assert.deepEqual(new Set([...light, ...heavy]), new Set(listTestFiles('quick')))
     assert.ok([light, heavy].every((files) => files.includes('test/zconfig/file.test.ts')))
-    assert.match(readFileSync('.ci/run', 'utf8'), /^count test_readme_commands$.*count npm run test:heavy/ms)
+    assert.match(readFileSync('.ci/run', 'utf8'), /^count test_readme_commands$.*^ +suite heavy$/ms)
   })
 
   it("leave the README's programs, the main job and all four packages to npm test", () => {

@@ -16,7 +16,7 @@ const YARN_1 = { 'yarn.lock': '# yarn lockfile v1\n' }
 const DECLARED_YARN_1 = { ...YARN_1, 'package.json': '{ "packageManager": "yarn@1.22.22" }' }
 const YARN_4 = { 'yarn.lock': '__metadata:\n  version: 10\n' }
 
-/** The programs in PATH only print their version; other commands fail. `test:installer` uses the real ones. */
+/** The programs in PATH only print their version; other commands fail. `npm test -- installer` uses the real ones. */
 function createMachine(files: Files, versions: Record<string, number> = {}, path = '.') {
   const scripts = Object.entries(versions).map(([name, major]) => [
     name,

@@ -127,7 +127,7 @@ describe('the published pages', () => {
   it('are rejected for commands and notes that need a clone', () => {
     const page = `Until czmq is published, run \`npx tsx examples/a.ts\` or \`node examples/packed.ts\`.
 
-In a clone, run \`npm run soak\`.
+In a clone, run \`npm test -- soak\`.
 
 \`\`\`sh
 npm run build && npm explore czmq -- npm run build:native

@@ -1,5 +1,5 @@
-// `npm run valgrind`: checks the addon for memory errors with valgrind and with sanitizers, and exits with 0
-// if there are none. `npm run valgrind -- sanitizers` or `-- valgrind` runs only one of the checks.
+// `npm test -- valgrind`: checks the addon for memory errors with valgrind and with sanitizers, and exits with 0
+// if there are none. A further argument, `sanitizers` or `valgrind`, runs only that check.
 
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,4 @@
-// `npm run test:slow -- reaper|io [MILLISECONDS] [test files]`: runs the tests with delays in libzmq's
+// `npm test -- slow reaper|io [MILLISECONDS] [test files]`: runs the tests with delays in libzmq's
 // threads, as on a busy machine. A test that fails here depends on those threads being fast, for example to
 // free an endpoint or close a descriptor at once. The last line on stdout is "N passed, N failed".
 
@@ -6,7 +6,7 @@ import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { run, thisMachine } from '../../setup/machine.mjs'
 import { runMocha } from '../mocha.mjs'
-import { formatSummary, showFailures } from '../output.mjs'
+import { printResult } from '../output.mjs'
 
 /**
  * Maps each kind of thread to the environment variable for its maximum delay, and to a default in
@@ -20,21 +20,18 @@ process.exitCode = await main(process.argv.slice(2))
 async function main([which = '', ...rest]) {
   const [variable, defaultDelay] = THREAD_DELAYS[/** @type {keyof typeof THREAD_DELAYS} */ (which)] ?? []
   if (!variable || !defaultDelay) {
-    console.error('test:slow: the first argument must be reaper or io')
+    console.error('slow: the first argument must be reaper or io')
     return 2
   }
   const isTime = /^\d+$/.test(rest[0] ?? '')
   process.env[variable] = isTime ? rest.shift() : defaultDelay
   const { library, problem } = buildPreloadLibrary()
   if (problem) {
-    console.error(`test:slow: ${problem}`)
+    console.error(`slow: ${problem}`)
     return 1
   }
   process.env.LD_PRELOAD = library
-  const result = await runMocha(rest)
-  showFailures(result)
-  console.log(formatSummary(result))
-  return result.failed === 0 ? 0 : 1
+  return printResult(await runMocha(rest))
 }
 
 function buildPreloadLibrary() {

@@ -1,4 +1,4 @@
-// Runs the suite of `npm run test:windows` on real Windows, in the current Node, for CI. It needs `npm ci`,
+// Runs the suite of `npm test -- windows` on real Windows, in the current Node, for CI. It needs `npm ci`,
 // and czmq's native package in node_modules. The last line on stdout is always "N passed, N failed".
 
 import { spawn } from 'node:child_process'

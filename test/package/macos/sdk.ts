@@ -1,4 +1,4 @@
-// Helpers for `npm run test:macos`. The tests run on Linux, with the macOS headers and symbol list that zig
+// Helpers for `npm test -- macos`. The tests run on Linux, with the macOS headers and symbol list that zig
 // includes.
 
 import { readdirSync, readFileSync } from 'node:fs'

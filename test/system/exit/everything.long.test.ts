@@ -12,7 +12,7 @@ interface Case {
   ending: string
   listener?: true
   code: number | null
-  /** Whether only `npm run test:runtimes` runs it. */
+  /** Whether only `npm test -- runtimes` runs it. */
   long?: true
 }
 

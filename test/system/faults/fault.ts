@@ -9,7 +9,7 @@ export interface Fault {
   readonly run: (extent: RunSize) => Promise<string>
 }
 
-/** The size of a run: the tests use the short form, and `npm run faults` the long one. */
+/** The size of a run: the tests use the short form, and `npm test -- faults` the long one. */
 export interface RunSize {
   readonly long: boolean
 }

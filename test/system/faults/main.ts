@@ -1,5 +1,5 @@
 /**
- * `npm run faults -- [--minutes 5] [--only word,word]`: injects each fault in its long form, repeatedly until
+ * `npm test -- faults [--minutes 5] [--only word,word]`: injects each fault in its long form, repeatedly until
  * the time is over, and prints the guarantees and the observations. The exit code is 1 if a guarantee was
  * broken.
  */

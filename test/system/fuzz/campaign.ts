@@ -114,5 +114,5 @@ export function listProblems(task: Omit<Task, 'trace'>, { findings, end }: Repor
 
 function formatReproduction({ plan, seed, only }: Omit<Task, 'trace'>, index: number): string {
   const which = index < 0 ? '' : ` --case ${index}`
-  return `to repeat: npm run fuzz -- --plan ${plan} --seed ${seed}${only ? ` --only ${only}` : ''}${which}`
+  return `to repeat: npm test -- fuzz --plan ${plan} --seed ${seed}${only ? ` --only ${only}` : ''}${which}`
 }

@@ -9,7 +9,7 @@ function notStarted(): never {
   throw new Error('nothing is called')
 }
 
-/** Only one in this many calls is made. `npm run fuzz -- --plan lifecycle` makes all. */
+/** Only one in this many calls is made. `npm test -- fuzz --plan lifecycle` makes all. */
 const SAMPLING_INTERVAL = 11
 
 describe('every operation on objects in every state', function () {

@@ -1,5 +1,5 @@
 /**
- * `npm run fuzz -- [--seconds 60] [--seed 1] [--only zframe] [--plan random|each|lifecycle|raw] [--case 12]`:
+ * `npm test -- fuzz [--seconds 60] [--seed 1] [--only zframe] [--plan random|each|lifecycle|raw] [--case 12]`:
  * makes calls with hostile arguments for the given time. The exit code is 1 if there are findings.
  */
 import { randomInt } from 'node:crypto'

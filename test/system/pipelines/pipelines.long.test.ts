@@ -1,5 +1,5 @@
 // Random pipelines: whenever no peer has died, the sender succeeds, and every message has arrived.
-// `SEED=7 CASES=60 npm run test:unit -- FILE` tries others.
+// `SEED=7 CASES=60 npm test -- FILE` tries others.
 
 import assert from 'node:assert/strict'
 import { join } from 'node:path'

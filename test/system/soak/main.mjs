@@ -22,7 +22,7 @@ const [minutes, jobs, interval, samples] = [values.minutes, values.jobs, values.
   Number,
 )
 if (!(minutes && jobs && interval && samples) || names.some((each) => !Object.hasOwn(scenarios, each))) {
-  console.error(`usage: npm run soak -- [--minutes N] [--only ${defaultScenarios.join(',')}] [--jobs N]`)
+  console.error(`usage: npm test -- soak [--minutes N] [--only ${defaultScenarios.join(',')}] [--jobs N]`)
   process.exit(2)
 }
 process.exitCode = await soak(names, { seconds: minutes * 60, jobs, interval, samples, folder: values.out })

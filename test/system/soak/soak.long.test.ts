@@ -167,6 +167,6 @@ describeOnLinux('a short soak', function () {
   it('fails for an unknown scenario', async () => {
     const { code, output } = await soak('nothing', 1)
     assert.equal(code, 2)
-    assert.match(output, /usage: npm run soak/)
+    assert.match(output, /usage: npm test -- soak/)
   })
 })

@@ -3,7 +3,7 @@ import { runChild, runCode } from '../../helpers/child.ts'
 import { EVENT_LOOPS } from '../../helpers/tools.ts'
 
 /**
- * With STRESS in the environment (`npm run stress`), the run is fifty times as long and prints its results.
+ * With STRESS in the environment (`npm test -- stress`), the run is fifty times as long and prints its results.
  */
 const IS_FULL_RUN = process.env.STRESS !== undefined
 

@@ -2,7 +2,7 @@
  * Sums a column of a large CSV file by group, with pandas on all cores. Without arguments, it generates a
  * file of five million rows.
  *
- * Usage: npm run example:pandas [-- FILE GROUP VALUE]
+ * Usage: npm run example -- pandas [FILE GROUP VALUE]
  */
 import { mkdtemp, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

@@ -2,7 +2,7 @@
  * Finds the most and the least repetitive files in a folder. All cores compress the files as far as possible,
  * and the compressed size serves as a measure of information.
  *
- * Usage: npm run example:engine [-- FOLDER]
+ * Usage: npm run example -- engine [FOLDER]
  */
 import { readdir } from 'node:fs/promises'
 import { join, resolve } from 'node:path'

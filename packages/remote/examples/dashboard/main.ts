@@ -2,7 +2,7 @@
  * Runs the dashboard with sample content until Ctrl-C: services under load, a host of engines, and an agent
  * with devices. One service fails, and one stops responding.
  *
- * Usage: npm run example:dashboard [-- PORT]
+ * Usage: npm run example -- dashboard [PORT]
  */
 import { once } from 'node:events'
 import { mkdtemp, rm } from 'node:fs/promises'

@@ -34,7 +34,7 @@ import { Network } from '../helpers/network.ts'
 import { Program, RUNNER, startTypeScript } from '../helpers/programs.ts'
 import type { Faults } from './fault-worker.ts'
 
-/** Whether to run the larger versions of the tests, as `npm run test:remote-faults` does. */
+/** Whether to run the larger versions of the tests, as `npm test -- remote-faults` does. */
 const IS_LONG_RUN = process.env.REMOTE_FAULTS === 'long'
 const WORKER = join(import.meta.dirname, 'fault-worker.ts')
 const HEARTBEAT = { interval: 200, timeout: 60_000 }

@@ -4,15 +4,22 @@
 //  and counts the connections of closed sockets that still have messages. So this one place covers all contexts and
 //  threads. With another libzmq, the waits for the contexts report a loss when they give up.
 //
+//      noteExit (keepsCode: boolean)
+//          records that the main thread is exiting, and whether lost messages must leave its exit code alone
+//      noteDefaultLinger (milliseconds: number)
+//          records that libzmq may keep a closed socket's messages for this long, which is the namespaces' default
 //      reportDiscarded ()
 //          prints the line for an absent peer, unless this process has reported a loss
 
 #include "../addon.h"
 #include "../system/system.h"
+#include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
 
 enum { PAUSE_MS = 100, SIGNAL_RESET_DELAY_MS = 500, WARNING_DELAY_MS = 2000 };
+//  The limits of s_has_waited_out_linger, as in src/raw/closing/linger-ends.ts.
+enum { MIN_WAIT_MS = 100, MAX_DELAY_MS = 500, TIMER_ERROR_MS = 5 };
 //  The arguments of zmq_count_lingering: sessions without a finite linger, those that must deliver, and those that
 //  wait for a connected peer.
 enum { REPORTED_SESSIONS, OWED_SESSIONS, AWAITED_SESSIONS };
@@ -21,29 +28,10 @@ static const char s_waiting_line [] =
     "czmq: waiting for a peer to read the last messages. It must read while this process runs. "
     "The linger of their socket limits this wait.\n";
 
-static uv_mutex_t s_mutex;              //  Protects the variables below
-static bool s_has_reported, s_must_fail, s_has_announced_wait;
+static atomic_bool s_is_exiting, s_keeps_code, s_has_reported, s_must_fail, s_has_announced_wait;
+//  When the last default linger ends, and when the exit handlers have begun
+static _Atomic int64_t s_linger_end, s_handlers_start;
 static int (*s_count_lingering) (int);
-
-static bool
-s_read (const bool *flag)
-{
-    uv_mutex_lock (&s_mutex);
-    bool value = *flag;
-    uv_mutex_unlock (&s_mutex);
-    return value;
-}
-
-//  Sets a flag, and returns true if it was not set.
-static bool
-s_raise (bool *flag)
-{
-    uv_mutex_lock (&s_mutex);
-    bool is_first = !*flag;
-    *flag = true;
-    uv_mutex_unlock (&s_mutex);
-    return is_first;
-}
 
 static const char *
 s_explain (int cause)
@@ -65,8 +53,8 @@ s_explain (int cause)
 void
 losses_report (int cause, int must_fail)
 {
-    bool is_first = s_raise (&s_has_reported);
-    if (!(must_fail? s_raise (&s_must_fail): is_first))
+    bool has_reported = atomic_exchange (&s_has_reported, true);
+    if (must_fail? atomic_exchange (&s_must_fail, true): has_reported)
         return;
     char line [320];
     snprintf (line, sizeof (line), "czmq: queued messages were discarded, because %s%s\n", s_explain (cause),
@@ -80,10 +68,11 @@ losses_are_counted (void)
     return s_count_lingering != NULL;
 }
 
-void
-losses_announce_wait (void)
+//  Prints, once, that exit waits for a connected peer, and lets signals end that wait.
+static void
+s_announce_wait (void)
 {
-    if (!s_raise (&s_has_announced_wait))
+    if (atomic_exchange (&s_has_announced_wait, true))
         return;
     system_reset_signals ();
     system_write_stderr (s_waiting_line, sizeof (s_waiting_line) - 1);
@@ -92,7 +81,34 @@ losses_announce_wait (void)
 bool
 losses_has_announced_wait (void)
 {
-    return s_read (&s_has_announced_wait);
+    return s_has_announced_wait;
+}
+
+//  Runs on an I/O thread, whenever a connected peer needs more time than the default linger.
+static int
+s_is_patient (void)
+{
+    if (context_end_is_abnormal ())
+        return false;
+    if (s_is_exiting || s_handlers_start > 0)
+        s_announce_wait ();
+    return true;
+}
+
+//  Runs before the exit handlers that terminate contexts, because it is registered after them.
+static void
+s_before_exit_handlers (void)
+{
+    s_handlers_start = addon_now ();
+}
+
+//  An unpatched libzmq reports nothing, but it waits until the end of a linger only if messages are left.
+static bool
+s_has_waited_out_linger (void)
+{
+    int64_t delay = addon_now () - s_linger_end;
+    bool has_waited = s_handlers_start > 0 && s_handlers_start + MIN_WAIT_MS < s_linger_end;
+    return has_waited && delay >= -TIMER_ERROR_MS && delay <= MAX_DELAY_MS;
 }
 
 static bool
@@ -106,11 +122,10 @@ static void
 s_wait_for_peers (void)
 {
     bool is_limited = context_end_is_limited (), is_abnormal = context_end_is_abnormal ();
-    delivery_begin_exit (is_limited);
     for (int64_t start = addon_now (); ; ) {
         //  A session hands its connection over before it is no longer counted
         bool is_sending = !is_abnormal && s_has_sessions (AWAITED_SESSIONS);
-        if (delivery_await (PAUSE_MS)) {
+        if (delivery_await (PAUSE_MS, is_limited)) {
             if (!is_sending)
                 return;
             uv_sleep (PAUSE_MS);
@@ -118,20 +133,49 @@ s_wait_for_peers (void)
         if (addon_now () - start >= SIGNAL_RESET_DELAY_MS)
             system_reset_signals ();
         if (!is_limited && addon_now () - start >= WARNING_DELAY_MS)
-            losses_announce_wait ();
+            s_announce_wait ();
     }
 }
 
 static void
 s_at_exit (void)
 {
-    default_linger_after_exit_wait ();
+    if (!losses_are_counted () && s_has_waited_out_linger ())
+        losses_report (ETIMEDOUT, false);
     s_wait_for_peers ();
     if (s_has_sessions (REPORTED_SESSIONS))
         losses_report (ETIMEDOUT, s_has_sessions (OWED_SESSIONS));
     delivery_end_exit ();
-    if (s_read (&s_must_fail) && !context_end_keeps_code ())
+    if (s_must_fail && !s_keeps_code)
         system_fail_exit ();
+}
+
+static napi_value
+s_note_exit (napi_env env, napi_callback_info info)
+{
+    size_t count = 1;
+    napi_value argument;
+    bool keeps_code;
+    CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, NULL));
+    CHECK (napi_get_value_bool (env, argument, &keeps_code));
+    s_keeps_code = keeps_code;
+    s_is_exiting = true;
+    return NULL;
+}
+
+static napi_value
+s_note_default_linger (napi_env env, napi_callback_info info)
+{
+    size_t count = 1;
+    napi_value argument;
+    int32_t linger;
+    CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, NULL));
+    CHECK (napi_get_value_int32 (env, argument, &linger));
+    int64_t end = addon_now () + linger, known = s_linger_end;
+    while (end > known && !atomic_compare_exchange_weak (&s_linger_end, &known, end));
+    if (known == 0)
+        system_at_exit (s_before_exit_handlers);
+    return NULL;
 }
 
 static napi_value
@@ -144,6 +188,8 @@ s_report_discarded (napi_env env, napi_callback_info info)
 }
 
 const export_t losses_exports [] = {
+    { "noteExit", s_note_exit },
+    { "noteDefaultLinger", s_note_default_linger },
     { "reportDiscarded", s_report_discarded },
     { NULL, NULL }
 };
@@ -151,7 +197,7 @@ const export_t losses_exports [] = {
 bool
 losses_init (void)
 {
-    return uv_mutex_init (&s_mutex) == 0 && system_at_last_exit (s_at_exit);
+    return system_at_last_exit (s_at_exit);
 }
 
 void
@@ -161,4 +207,5 @@ losses_configure (const functions_t *zmq)
         return;
     s_count_lingering = zmq->count_lingering;
     zmq->set_discard_handler (losses_report);
+    zmq->set_patience_handler (s_is_patient);
 }

@@ -23,7 +23,7 @@ const ENVIRONMENT_KEY = 'czmq:linger-ends'
 const LAST_END = 0
 const LAST_DEFAULT_END = 1
 const MAX_LINGER_MS = 2 ** 31 - 1
-/** The limits for inferring a loss, as in `native/threads/default-linger.c`. */
+/** The limits for inferring a loss, as in `native/threads/losses.c`. */
 const MIN_WAIT_MS = 100
 const MAX_DELAY_MS = 500
 const TIMER_ERROR_MS = 5

@@ -21,6 +21,7 @@ export type PasswordSource = PasswordFileSource | { passwords: ReadonlyMap<strin
 export type KeySource =
   | 'any'
   | { directory: string; reportedWarning?: string | undefined }
+  | { certificate: string }
   | { keys: ReadonlyMap<string, ReadonlyMap<string, string>> }
   | null
 

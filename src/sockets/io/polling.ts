@@ -24,16 +24,19 @@ export function requirePatches(feature: string): void {
   throw new CzmqError('ENOTSUP', `ENOTSUP: ${feature} needs czmq's own libzmq, but the system's is loaded`)
 }
 
-/** Resolves to false after the timeout. The last check begins after the deadline, in case the thread was blocked. */
+/**
+ * Resolves to false after the timeout. The last check begins after the deadline, in case the thread was blocked.
+ * `isDone` gets the milliseconds that are left.
+ */
 export async function pollUntil(
   call: PollingCall,
-  isDone: () => boolean | Promise<boolean>,
+  isDone: (left: number) => boolean | Promise<boolean>,
 ): Promise<boolean> {
   const deadline = call.timeout < 0 ? Number.POSITIVE_INFINITY : monotonicTime() + call.timeout
   call.signal?.throwIfAborted()
   for (let delay = 1; ; delay = Math.min(delay * 2, MAX_PAUSE_MS)) {
     const left = deadline - monotonicTime()
-    if (await isDone()) return true
+    if (await isDone(Math.max(left, 0))) return true
     if (left <= 0) return false
     await pause(call, Math.min(delay, left))
   }

@@ -10,6 +10,7 @@ export interface Drainable {
    * If you close the socket meanwhile, the rejection does not count as unhandled, so a listener need not wait for the call.
    *
    * @throws {@link CzmqError} (rejects with) `EAGAIN` on timeout or if the socket is closed during the call, `EBADF`;
+   *   `EACCES` or `EPROTO` once libzmq has given up all connections, as after a key was revoked;
    *   `ENOTSUP` with a system's libzmq; or the signal's reason.
    */
   drain(options?: WaitOptions): Promise<void>

@@ -1,0 +1,76 @@
+import assert from 'node:assert/strict'
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { Certificate, Context, curveServer, Push } from '../../src/index.ts'
+import { type Outcome, runCode } from '../helpers/child.ts'
+import { temporaryFolder } from '../helpers/folder.ts'
+import { describePatched } from '../helpers/patched.ts'
+import { itConcurrently } from '../helpers/together.ts'
+
+const DRAINS_AT_LEAVE = "tasks.events.on('peer:leave', () => tasks.drain())"
+
+function run(code: string): Promise<Outcome> {
+  return runCode(`import { curveClient, Dealer, Pair, Pull, Push } from '$src/index.ts'\n${code}`, {
+    deadline: 220_000,
+  })
+}
+
+/** Gives a task to a CURVE worker, and then ends the ventilator or revokes the worker's key. */
+async function runWorker(drain: string, ending: 'end' | 'revoke'): Promise<Outcome> {
+  const [certificate, path] = [Certificate.generate(), join(temporaryFolder(), 'worker')]
+  await Certificate.generate().save(path)
+  using context = new Context()
+  using tasks = new Push({ context, linger: 0 })
+  curveServer(tasks, { certificate, allow: path })
+  const outcome = run(`const tasks = new Pull()
+    curveClient(tasks, { serverKey: ${JSON.stringify(certificate.publicKey)}, certificate: ${JSON.stringify(path)} })
+    tasks.connect('${await tasks.bind('tcp://127.0.0.1:*')}')
+    ${drain}
+    for await (const [task] of tasks) console.log(String(task))`)
+  await tasks.send('task')
+  if (ending === 'end') await tasks.end()
+  else rmSync(path)
+  return await outcome
+}
+
+async function assertRevoked(drain: string): Promise<void> {
+  const { code, stdout, stderr } = await runWorker(drain, 'revoke')
+  assert.deepEqual([code, stdout], [1, 'task\n'])
+  assert.match(stderr, /EACCES/)
+}
+
+describePatched('the end of a pipeline', function () {
+  this.timeout(240_000)
+
+  itConcurrently({
+    'fails a worker whose key is revoked, if it drains at peer:leave': () => assertRevoked(DRAINS_AT_LEAVE),
+    'fails such a worker without events, too': () =>
+      assertRevoked('tasks.waitForPeers(1).then(() => tasks.drain())'),
+
+    'lets a CURVE worker exit in silence after its ventilator': async () => {
+      const { code, stdout, stderr } = await runWorker(DRAINS_AT_LEAVE, 'end')
+      assert.deepEqual([code, stdout, stderr], [0, 'task\n', ''])
+    },
+
+    'is announced if end has no limit, and no peer': async () => {
+      const { code, stdout } = await run(`
+      const narrow = { receiveHighWaterMark: 1, receiveBufferSize: 8192 }
+      const [slow, served, limited, absent] = [new Dealer(narrow), new Dealer(), new Pair(), new Push()]
+      served.connect(await slow.bind('tcp://127.0.0.1:*'))
+      for (const each of [limited, absent]) each.connect(process.env.CZMQ_TEST_ABSENT)
+      for (const each of [served, limited, absent]) await each.sendMany(Array(100).fill('x'.repeat(100_000)))
+      process.on('warning', ({ code, message }) => {
+        console.log(code, message)
+        for (const each of [slow, served, limited, absent]) {
+          each.linger = 0
+          each.close()
+        }
+      })
+      const quiet = [served.end(), limited.end({ timeout: 200_000 })]
+      await limited.waitForPeers(1, { timeout: 1000 }).catch(() => {})
+      await Promise.allSettled([...quiet, absent.end()])`)
+      assert.equal(code, 0)
+      assert.match(stdout, /^CZMQ_ABSENT_PEER Push\.end is waiting .* no peer is connected.*\n$/)
+    },
+  })
+})

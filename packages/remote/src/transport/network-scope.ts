@@ -37,8 +37,8 @@ loopbackAddresses.addSubnet('0.0.0.0', 8)
 loopbackAddresses.addAddress('::1', 'ipv6')
 loopbackAddresses.addAddress('::', 'ipv6')
 
-/** Whether a network address leads to the machine itself. */
-export function isLoopback(address: string): boolean {
+/** Whether a network address leads to the machine itself. That includes `0.0.0.0` and `::`. */
+export function leadsToThisMachine(address: string): boolean {
   return isIP(address) !== 0 && loopbackAddresses.check(address, isIP(address) === 6 ? 'ipv6' : 'ipv4')
 }
 
@@ -68,7 +68,7 @@ export async function resolveEndpoint(endpoint: string, reach: NetworkScope): Pr
   const lookupResults = name === undefined ? [] : await lookup(name, { all: true })
   if (
     name === undefined ||
-    (reach === 'anywhere' && lookupResults.some(({ address }) => isLoopback(address)))
+    (reach === 'anywhere' && lookupResults.some(({ address }) => leadsToThisMachine(address)))
   )
     throw new AccessDenied(
       `Refused to connect to ${endpoint}: it leads to this machine, but a peer on another machine sent it`,

@@ -3,7 +3,7 @@ import type { Frame } from '../protocol/messages.ts'
 import type { ServerSecurity } from './curve.ts'
 import { MAX_FRAME_BYTES } from './fragmentation.ts'
 import type { Heartbeat } from './heartbeat.ts'
-import { isLoopback, type NetworkScope, scopeOf } from './network-scope.ts'
+import { leadsToThisMachine, type NetworkScope, scopeOf } from './network-scope.ts'
 
 /** How long a closed socket still sends its messages. */
 export const LINGER_MS = 1000
@@ -163,6 +163,6 @@ export abstract class ServerSocket {
     if (peer === null)
       return this.boundAddresses.some((each) => each.startsWith('inproc:')) ? 'process' : 'anywhere'
     // libzmq reports the peer of an IPC connection as localhost
-    return isLoopback(peer) || peer.startsWith('localhost') ? 'machine' : 'anywhere'
+    return leadsToThisMachine(peer) || peer.startsWith('localhost') ? 'machine' : 'anywhere'
   }
 }

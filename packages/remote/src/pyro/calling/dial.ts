@@ -5,12 +5,13 @@ import { connect, type LookupFunction, type Socket } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { type ConnectionOptions, connect as connectTls } from 'node:tls'
 import { AccessDenied } from '../../common/errors.ts'
-import { isLoopback } from '../../transport/network-scope.ts'
+import { leadsToThisMachine } from '../../transport/network-scope.ts'
 import { formatLocation, type Location } from '../uri.ts'
 
 /** Whether the peer of a socket may be on another machine. */
 export function isRemote({ remoteAddress, localAddress }: Socket): boolean {
-  if (remoteAddress === undefined || remoteAddress === localAddress || isLoopback(remoteAddress)) return false
+  if (remoteAddress === undefined || remoteAddress === localAddress || leadsToThisMachine(remoteAddress))
+    return false
   const address = remoteAddress.replace(/^::ffff:(?=\d+\.)/, '')
   return !listLocalAddresses().includes(address)
 }
@@ -30,7 +31,7 @@ function listLocalAddresses(): string[] {
  */
 export function checkNotLoopback(location: Location, addresses: readonly LookupAddress[] = []): void {
   const hosts = 'path' in location ? null : [location.host, ...addresses.map((each) => each.address)]
-  if (hosts?.every((each) => each !== 'localhost' && !isLoopback(each.replace(/%.*/, '')))) return
+  if (hosts?.every((each) => each !== 'localhost' && !leadsToThisMachine(each.replace(/%.*/, '')))) return
   throw new AccessDenied(
     `Refused to connect to ${formatLocation(location)}: a peer on another machine sent a local address. Pyro daemons advertise localhost unless they are given a host: Daemon(host=…)`,
   )

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../packages/shared/src/bounded-map.ts'
 import { clientNetworkOf } from '../common/ip.ts'
 
 /** The maximum number of client networks that are tracked. */
@@ -15,7 +16,7 @@ interface Bucket {
  */
 export class RateLimit {
   readonly #rate: number
-  readonly #buckets = new Map<string, Bucket>()
+  readonly #buckets = new BoundedMap<string, Bucket>(MAX_NETWORKS)
 
   constructor(rate: number) {
     this.#rate = rate
@@ -28,18 +29,9 @@ export class RateLimit {
     const bucket = this.#buckets.get(network) ?? { tokens: this.#rate, refilledAt: now }
     bucket.tokens = Math.min(this.#rate, bucket.tokens + ((now - bucket.refilledAt) / 1000) * this.#rate)
     bucket.refilledAt = now
-    this.#storeBucket(network, bucket)
+    this.#buckets.set(network, bucket)
     if (bucket.tokens < 1) return false
     bucket.tokens--
     return true
-  }
-
-  /** Stores a bucket, and evicts the least recently used bucket if there are too many. */
-  #storeBucket(network: string, bucket: Bucket): void {
-    this.#buckets.delete(network)
-    this.#buckets.set(network, bucket)
-    if (this.#buckets.size <= MAX_NETWORKS) return
-    const [oldest] = this.#buckets.keys()
-    if (oldest !== undefined) this.#buckets.delete(oldest)
   }
 }

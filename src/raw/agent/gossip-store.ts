@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import { BoundedMap } from '../../../packages/shared/src/bounded-map.ts'
 
 /**
  * The values of a gossip node. Each value has a version, which is its publication time in microseconds,
@@ -117,13 +118,12 @@ export class GossipStore {
   }
 
   #remember({ key, value, version }: Tuple, replacement: Buffer): void {
-    const values = this.#earlierValues.get(nameOf(key)) ?? new Map<string, EarlierValue>()
-    this.#earlierValues.set(nameOf(key), values)
+    const values = this.#earlierValues.getOrInsertComputed(
+      nameOf(key),
+      () => new BoundedMap(MAX_EARLIER_VALUES),
+    )
     values.delete(hash(replacement))
-    const [oldest = ''] = values
-      .set(hash(value), { origin: originOf(version), replacedAt: performance.now() })
-      .keys()
-    if (values.size > MAX_EARLIER_VALUES) values.delete(oldest)
+    values.set(hash(value), { origin: originOf(version), replacedAt: performance.now() })
   }
 }
 

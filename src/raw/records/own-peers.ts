@@ -4,6 +4,7 @@
 // waits for these peers beyond the linger, nor fails the process.
 
 import { isMainThread } from 'node:worker_threads'
+import { BoundedMap } from '../../../packages/shared/src/bounded-map.ts'
 import { isPatched, OWN_PEERS } from '../io/libzmq-build.ts'
 import { writeInteger } from '../io/socket-option-access.ts'
 import type { Pointer } from '../types.ts'
@@ -32,7 +33,7 @@ const MAX_SOCKET_PLACES = 100
 const LOCAL_ADDRESS = /^(?:ipc:|\w+:\/\/(?:127\.|0\.0\.0\.0:|localhost:|\[::1?\]:))/
 
 /** The places that were used last. */
-const places = new Map<string, Place>()
+const places = new BoundedMap<string, Place>(MAX_PLACES)
 const sockets = new SocketField<SocketPlaces>()
 
 /** Returns the ipc path or the port of an endpoint, if it has one. */
@@ -49,9 +50,7 @@ function nameOf(action: 'bind' | 'connect', endpoint: string): string | null {
 
 function usePlace(name: string): Place {
   const place = places.get(name) ?? { isBound: false, connects: 0, last: {} }
-  places.delete(name)
   places.set(name, place)
-  if (places.size > MAX_PLACES) places.delete(places.keys().next().value ?? '')
   return place
 }
 

@@ -1,4 +1,5 @@
 import { MessageChannel, type MessagePort } from 'node:worker_threads'
+import { BoundedMap } from '../../../packages/shared/src/bounded-map.ts'
 import { CREDIT_INDEX, newCounters } from '../../raw/zap/agent.ts'
 import type { AgentLink } from '../../raw/zap/commands.ts'
 import type { AgentMessage, DecisionReply, DecisionReport, DecisionRequest } from '../../zap/link.ts'
@@ -38,7 +39,7 @@ export class AgentPort {
   readonly #counters: BigInt64Array
   readonly #readers = new Set<DecisionQueue>()
   /** The errors that handlers have thrown, by request number. Each is kept until its decision is reported. */
-  readonly #errors = new Map<number, unknown>()
+  readonly #errors = new BoundedMap<number, unknown>(MAX_UNREAD_DECISIONS)
   readonly #handlerErrors = new HandlerErrors()
   readonly #backoff = new HandlerBackoff()
   readonly #serverHandlers: ServerHandlers | null
@@ -153,10 +154,7 @@ export class AgentPort {
    * never picked up: their decision was dropped, or was already reported after a timeout.
    */
   #storeError(question: number, error: unknown): void {
-    if (this.#readers.size === 0) return
-    this.#errors.set(question, error)
-    const [oldest] = this.#errors.keys()
-    if (this.#errors.size > MAX_UNREAD_DECISIONS && oldest !== undefined) this.#errors.delete(oldest)
+    if (this.#readers.size > 0) this.#errors.set(question, error)
   }
 
   #send(message: DecisionReply): void {

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import { BoundedMap } from '../../../packages/shared/src/bounded-map.ts'
 import { monotonicTime } from '../../common/timers.ts'
 import type { ZapRequest } from '../../zap/request.ts'
 
@@ -22,7 +23,7 @@ interface Failures {
  * handler call may query a database.
  */
 export class HandlerBackoff {
-  readonly #clients = new Map<string, Failures>()
+  readonly #clients = new BoundedMap<string, Failures>(MAX_CLIENTS)
 
   /**
    * If handler calls for this client are paused, returns the failure that caused the pause; otherwise null.
@@ -37,10 +38,7 @@ export class HandlerBackoff {
     const count = (this.#clients.get(client)?.count ?? 0) + 1
     const doublings = count - FAILURES_WITHOUT_PAUSE - 1
     const pause = doublings < 0 ? 0 : Math.min(FIRST_PAUSE_MS * 2 ** doublings, MAX_PAUSE_MS)
-    this.#clients.delete(client)
     this.#clients.set(client, { count, error, pauseEnd: monotonicTime() + pause })
-    const [oldest = ''] = this.#clients.keys()
-    if (this.#clients.size > MAX_CLIENTS) this.#clients.delete(oldest)
   }
 
   noteDecision(request: ZapRequest): void {

@@ -3,7 +3,7 @@ import { setErrno } from '../library/errno.ts'
 import { cast, type Pointer, type Ref, type Variadic } from '../types.ts'
 import { openAgent, type ZapAgent } from '../zap/agent.ts'
 import type { AgentSetup } from '../zap/commands.ts'
-import type { CompatFunction } from './composition.ts'
+import { type CompatFunction, defineDestructor } from './composition.ts'
 import { contextOf, startContext } from './zctx-state.ts'
 import { formatString } from './zsocket.ts'
 
@@ -114,14 +114,7 @@ export const zauth: Record<keyof ZauthCompatFunctions, CompatFunction> = {
     prototype: 'void * zauth_new(void * ctx)',
     compose: (ctx: Pointer) => newZauth(ctx),
   },
-  zauth_destroy: {
-    prototype: 'void zauth_destroy(_Inout_ void ** self_p)',
-    compose: (ref: Ref<Pointer<'zauth_t'>>) => {
-      const self = ref[0]
-      ref[0] = null
-      if (self) destroyZauth(self)
-    },
-  },
+  zauth_destroy: defineDestructor('zauth_destroy', destroyZauth),
   zauth_allow: {
     prototype: 'void zauth_allow(void * self, const char * address)',
     compose: (self: Pointer, address: string) => agentOf(self).execute({ do: 'allow', address }),

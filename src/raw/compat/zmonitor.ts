@@ -7,7 +7,7 @@ import { waitInterruptibly } from '../io/interruptible.ts'
 import { hasMoreFrames, receiveBytes } from '../io/messages.ts'
 import { poll } from '../io/poll.ts'
 import { cast, type Pointer, type Ref } from '../types.ts'
-import type { CompatFunction } from './composition.ts'
+import { type CompatFunction, defineDestructor } from './composition.ts'
 import { addUsingSocket } from './context-users.ts'
 import { closeSocket } from './zctx-end.ts'
 import { contextOf, startContext } from './zctx-state.ts'
@@ -151,15 +151,7 @@ function newZmsg(frames: readonly string[]): Pointer<'zmsg_t'> {
 
 export const zmonitor: Record<keyof ZmonitorCompatFunctions, CompatFunction> = {
   zmonitor_new: { prototype: 'void * zmonitor_new(void * ctx, void * socket, int events)', compose: create },
-  zmonitor_destroy: {
-    prototype: 'void zmonitor_destroy(_Inout_ void ** self_p)',
-    compose: (ref: Ref<Pointer<'zmonitor_t'>>) => {
-      const self = ref[0]
-      if (!self) return
-      ref[0] = null
-      destroy(self)
-    },
-  },
+  zmonitor_destroy: defineDestructor('zmonitor_destroy', destroy),
   zmonitor_recv: { prototype: 'void * zmonitor_recv(void * self)', compose: receive },
   zmonitor_socket: {
     prototype: 'void * zmonitor_socket(void * self)',

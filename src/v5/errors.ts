@@ -1,5 +1,5 @@
 import { CzmqError } from '../common/errors.ts'
-import { warnOnce } from '../common/warnings.ts'
+import { warnOncePerMessage } from '../common/warnings.ts'
 import { C } from '../raw/index.ts'
 
 /** The callback of `bind`, `unbind` and `send`. It receives an error if the call failed. */
@@ -29,7 +29,7 @@ export function hasCode(error: unknown, code: CzmqError['code']): boolean {
  */
 export function warnIfPeerHasLeft(error: unknown): boolean {
   if (!hasCode(error, 'EHOSTUNREACH')) return false
-  warnOnce(
+  warnOncePerMessage(
     'CZMQ_UNREACHABLE',
     "A message was discarded because its peer is not connected (EHOSTUNREACH). To handle this, pass a callback to send, or listen for 'error'.",
   )

@@ -1,6 +1,6 @@
 import { isIPv4 } from 'node:net'
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
-import { warnOnce } from '../../common/warnings.ts'
+import { warnOncePerMessage } from '../../common/warnings.ts'
 import { failureOf } from '../../guards/failure.ts'
 import { interfaces as listBroadcastInterfaces } from '../../ziflist/index.ts'
 
@@ -101,7 +101,7 @@ export function warnOfLoopbackBroadcast(links: readonly Link[]): void {
   if (process.platform !== 'darwin') return
   const link = links.find(({ target }) => target.startsWith('127.'))
   if (!link) return
-  warnOnce(
+  warnOncePerMessage(
     'CZMQ_LOOPBACK_BROADCAST',
     `On macOS, the interface ${link.name} carries no broadcasts, so its beacons never arrive. Set group to a multicast address, such as '239.255.7.7'.`,
     { isDeferred: true },

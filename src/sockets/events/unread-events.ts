@@ -1,4 +1,4 @@
-import { warnOnce } from '../../common/warnings.ts'
+import { warnOncePerMessage } from '../../common/warnings.ts'
 import type { Event } from '../monitor/events.ts'
 
 const MAX_UNREAD_EVENTS = 10_000
@@ -22,7 +22,7 @@ export class UnreadEvents {
 
   /** Removes and returns the oldest event. Warns if older ones were dropped. */
   take(): Event | undefined {
-    if (this.#hasDropped) warnOnce('CZMQ_DROPPED_EVENTS', DROPPED_WARNING, { isDeferred: true })
+    if (this.#hasDropped) warnOncePerMessage('CZMQ_DROPPED_EVENTS', DROPPED_WARNING, { isDeferred: true })
     return this.#events.shift()
   }
 

@@ -41,9 +41,8 @@ export class LineProblems {
   readonly #counts = new Map<string, number>()
 
   add(problem: string, line: number): void {
-    const lines = this.#lines.get(problem) ?? []
+    const lines = this.#lines.getOrInsert(problem, [])
     if (lines.length < MAX_LINES_SHOWN) lines.push(line)
-    this.#lines.set(problem, lines)
     this.#counts.set(problem, (this.#counts.get(problem) ?? 0) + 1)
   }
 

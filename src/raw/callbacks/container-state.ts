@@ -31,13 +31,10 @@ export function findContainer(self: unknown): Container | undefined {
 
 /** Returns the state of a container, and creates it if necessary. */
 export function getOrCreateContainer(self: Pointer): Container {
-  let container = containers.get(self)
-  if (!container) {
-    container = { functions: {}, freeFunctions: new FreeFunctions(), isAutofree: false }
-    containers.set(self, container)
+  return containers.getOrInsertComputed(self, () => {
     adjustUserCount(1)
-  }
-  return container
+    return { functions: {}, freeFunctions: new FreeFunctions(), isAutofree: false }
+  })
 }
 
 /** Drops the state of the container at this address, if any. */

@@ -27,10 +27,10 @@ export class FreeFunctions {
 
   /** Records a function. It replaces any earlier function for the same item and string key. */
   set(item: Pointer | null, key: unknown, callback: Callable): void {
-    const byKey = this.#entries.get(item) ?? new Map<string | null, Entry>()
+    const byKey = this.#entries.getOrInsertComputed(item, () => new Map())
     const name = toName(key)
     const others = name === null ? (byKey.get(name)?.count ?? 0) : 0
-    this.#entries.set(item, byKey.set(name, { callback, count: others + 1 }))
+    byKey.set(name, { callback, count: others + 1 })
   }
 
   /** Removes and returns the function for an item that is being freed, preferably the one for `key`. */

@@ -71,13 +71,10 @@ const zmqTimerTrampoline = defineTrampoline(['void', 'int', 'uintptr_t'], (id: n
 })
 
 function getOrCreateOwner(self: Pointer): Owner {
-  let owner = owners.get(self)
-  if (!owner) {
-    owner = { numbersByKey: new Map(), endedTimers: [] }
-    owners.set(self, owner)
+  return owners.getOrInsertComputed(self, () => {
     adjustUserCount(1)
-  }
-  return owner
+    return { numbersByKey: new Map(), endedTimers: [] }
+  })
 }
 
 function removeHandlers(owner: Owner | undefined, key: string): void {

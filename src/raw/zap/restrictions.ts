@@ -67,7 +67,7 @@ export class Restrictions {
   /** Whether the authenticator can accept a client of the server's mechanism. */
   #isMeantFor({ mechanism }: ZapServer): boolean {
     if (mechanism === 'NULL' || mechanism === 'GSSAPI') return true
-    return [...this.#hasList.keys()].some((key) => key.startsWith(mechanism))
+    return this.#hasList.keys().some((key) => key.startsWith(mechanism))
   }
 }
 

@@ -130,8 +130,7 @@ function warnOfLateOption(socket: Socket, name: string): void {
 
 function rememberValue(socket: Socket, property: OptionProperty, value: OptionValue): void {
   if (!isWriteOnly(property.option)) return
-  const values = writeOnlyValues.get(socket) ?? new Map<OptionProperty, OptionValue>()
-  writeOnlyValues.set(socket, values.set(property, value))
+  writeOnlyValues.getOrInsertComputed(socket, () => new Map()).set(property, value)
 }
 
 /** Applies a changed option to the socket's sender and receiver. */

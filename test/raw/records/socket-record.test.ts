@@ -78,7 +78,8 @@ describe('a socket that gets the pointer of a closed one', () => {
       leaveBehind: (context) => {
         // The first socket starts the context
         zsocket.new(context, zmq.PAIR).destroy()
-        const pointer = C.zmq_socket(C.zctx_underlying(context.pointer as Pointer<'zctx_t'>), zmq.ROUTER)
+        const underlying = C.zctx_underlying(context.pointer as Pointer<'zctx_t'>)
+        const pointer = underlying && C.zmq_socket(underlying, zmq.ROUTER)
         assert.ok(pointer)
         try {
           using wrapped = zsocket.wrap(pointer)

@@ -1,7 +1,7 @@
 import { refuseMissingSettings } from '../guards/endpoint-security.ts'
 import { failure } from '../guards/failure.ts'
-import { Attachment } from '../handles/attachment.ts'
 import { adopt, isHandle, onDestroy, pointerOf } from '../handles/handle.ts'
+import { HandleField } from '../handles/handle-field.ts'
 import { newZauth } from '../raw/compat/zauth.ts'
 import { contextOf, findOwningContext } from '../raw/compat/zctx-state.ts'
 import type { ZapAgent } from '../raw/zap/agent.ts'
@@ -13,7 +13,7 @@ import { type Zauth, zauthKind } from './kind.ts'
  * Keeps each authenticator alive as long as the handle that owns its ZeroMQ context. If the
  * authenticator were garbage-collected, the context would accept every client, or none.
  */
-const authenticatorsByContext = new Attachment<Zauth>()
+const authenticatorsByContext = new HandleField<Zauth>()
 /**
  * Keeps the authenticators of borrowed ZeroMQ contexts alive. Such a context, for example CZMQ's global
  * context, outlives its handles.

@@ -1,4 +1,3 @@
-import { Attachment } from '../handles/attachment.ts'
 import {
   adopt,
   borrow,
@@ -7,6 +6,7 @@ import {
   pointerOf,
   replacePointer,
 } from '../handles/handle.ts'
+import { HandleField } from '../handles/handle-field.ts'
 import { copyString } from '../raw/binding/memory.ts'
 import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
@@ -37,7 +37,7 @@ interface Tree {
   origin: Origin | null
 }
 
-const trees = new Attachment<Tree>()
+const trees = new HandleField<Tree>()
 const depths = new WeakMap<Zconfig, number>()
 
 export function pointer(self: Zconfig, name?: string): Item {

@@ -1,5 +1,5 @@
-import { Attachment } from '../handles/attachment.ts'
 import type { Handle, Kind } from '../handles/handle.ts'
+import { HandleField } from '../handles/handle-field.ts'
 import { C } from '../raw/index.ts'
 import { cast } from '../raw/types.ts'
 import type { Reactor } from './reactor.ts'
@@ -10,7 +10,7 @@ export type Zloop = Handle<'zloop'>
 /**
  * The only strong reference to each reactor, so that handlers and sockets live exactly as long as their loop.
  */
-export const reactors: Attachment<Reactor> = new Attachment()
+export const reactors: HandleField<Reactor> = new HandleField()
 
 export const zloopKind: Kind<'zloop'> = {
   name: 'zloop',

@@ -1,5 +1,5 @@
-import { Attachment } from '../handles/attachment.ts'
 import type { Handle, Kind } from '../handles/handle.ts'
+import { HandleField } from '../handles/handle-field.ts'
 import { C } from '../raw/index.ts'
 import { cast } from '../raw/types.ts'
 import type { Readers } from './readers.ts'
@@ -8,7 +8,7 @@ import type { Readers } from './readers.ts'
 export type Zpoller = Handle<'zpoller'>
 
 /** The only strong reference to each poller's readers, so that they are released together with the poller. */
-export const readersByPoller: Attachment<Readers> = new Attachment()
+export const readersByPoller: HandleField<Readers> = new HandleField()
 
 export const zpollerKind: Kind<'zpoller'> = {
   name: 'zpoller',

@@ -1,12 +1,12 @@
 import { CzmqError, invalidValue } from '../../common/errors.ts'
-import { Attachment } from '../../handles/attachment.ts'
+import { HandleField } from '../../handles/handle-field.ts'
 import type { Zsocket } from '../../handles/socket-kinds.ts'
 import { type as typeOf } from '../../zsocket/index.ts'
 import type { Core } from '../io/core.ts'
 import { type ConcreteClass, classOf } from './class-table.ts'
 
 /** Maps each handle that the program can access to the asynchronous socket that wraps it. */
-const wrappersByHandle = new Attachment<{ socket: WeakRef<object>; core: Core }>()
+const wrappersByHandle = new HandleField<{ socket: WeakRef<object>; core: Core }>()
 
 /** Records which asynchronous socket wraps a handle. */
 export function rememberWrapper(handle: Zsocket, socket: object, core: Core): void {

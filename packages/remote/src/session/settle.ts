@@ -15,16 +15,16 @@ import { Inflow, type InflowOwner } from './streams/inflow.ts'
  */
 export const refusedBatches = new WeakMap<object, unknown>()
 
-/** Settles a call with its response. */
+/** Settles a call with its response. Returns whether the call has succeeded. */
 export function settleCall(
   pending: PendingCall,
   { header, attachments }: Packet,
   table: ReferenceTable,
-): void {
+): boolean {
   const { result } = header
   if (header.code === 0 && header.extensions === undefined && typeof result !== 'object') {
     pending.resolve(result)
-    return
+    return true
   }
 
   let value: unknown
@@ -40,19 +40,21 @@ export function settleCall(
     if (annotations) pending.annotated?.(annotations)
     if (header.code !== 0) {
       pending.reject(decodeCallError(header, decode))
-      return
+      return false
     }
 
     value = decode(result)
     const refusal = pending.canRetry && pending.frames[1] === 'BATCH' ? findRefusal(value) : undefined
     if (refusal) pending.reject(refusal)
     else pending.resolve(applyStreamOptions(value, pending))
+    return !refusal
   } catch (error) {
     // The decoder works in place, so an error can leave `result` partly decoded. Release its references,
     // whether they were decoded or not
     releaseReceived(value ?? result)
     if (value === undefined) table.releaseUnusedReferences(result)
     pending.reject(error)
+    return false
   }
 }
 

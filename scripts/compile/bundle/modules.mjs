@@ -36,7 +36,15 @@ export const builtinsPlugin = {
  * Built-in modules that take a millisecond or more to load. The bundle calls them through wrappers that load
  * the module on the first call, so their classes cannot be extended.
  */
-const SLOW_BUILTINS = ['node:crypto', 'node:dgram', 'node:dns/promises', 'node:net', 'node:zlib']
+const SLOW_BUILTINS = [
+  'node:crypto',
+  'node:dgram',
+  'node:dns/promises',
+  'node:fs/promises',
+  'node:net',
+  'node:stream/web',
+  'node:zlib',
+]
 
 /**
  * @param {string} path

@@ -1,4 +1,3 @@
-import { getHeapStatistics } from 'node:v8'
 import { resourceLimits } from 'node:worker_threads'
 import { TooLarge } from '../common/errors.ts'
 import { countValueBytes, MAX_EXPANSION } from './json-scan.ts'
@@ -25,7 +24,8 @@ export function checkFitsHeap(json: Buffer): void {
  * is much of a small heap. So the configured size is used, if it is consistent with that sum.
  */
 function getHeapLimit(): number {
-  const total = getHeapStatistics().heap_size_limit
+  // Importing node:v8 would delay every program's start by a millisecond
+  const total = process.getBuiltinModule('node:v8').getHeapStatistics().heap_size_limit
   const flags = [process.env.NODE_OPTIONS, ...process.execArgv].join(' ')
   const flag = [...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]
   const configured = Number(flag ?? resourceLimits.maxOldGenerationSizeMb) * MIB

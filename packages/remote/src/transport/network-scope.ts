@@ -30,16 +30,23 @@ export function createOutOfReachError(endpoint: string): AccessDenied {
   )
 }
 
-/** The addresses by which a machine reaches itself. IPv4-mapped IPv6 addresses match, too. */
-const loopbackAddresses = new BlockList()
-loopbackAddresses.addSubnet('127.0.0.0', 8)
-loopbackAddresses.addSubnet('0.0.0.0', 8)
-loopbackAddresses.addAddress('::1', 'ipv6')
-loopbackAddresses.addAddress('::', 'ipv6')
+/** Created on first use, so that importing the package does not load `node:net`. */
+let ownAddresses: BlockList | undefined
 
-/** Whether a network address leads to the machine itself. That includes `0.0.0.0` and `::`. */
+/** Lists the addresses by which a machine reaches itself. IPv4-mapped IPv6 addresses match, too. */
+function listOwnAddresses(): BlockList {
+  const addresses = new BlockList()
+  addresses.addSubnet('127.0.0.0', 8)
+  addresses.addSubnet('0.0.0.0', 8)
+  addresses.addAddress('::1', 'ipv6')
+  addresses.addAddress('::', 'ipv6')
+  return addresses
+}
+
+/** Whether a connection to a network address reaches the machine itself. That includes `0.0.0.0` and `::`. */
 export function leadsToThisMachine(address: string): boolean {
-  return isIP(address) !== 0 && loopbackAddresses.check(address, isIP(address) === 6 ? 'ipv6' : 'ipv4')
+  ownAddresses ??= listOwnAddresses()
+  return isIP(address) !== 0 && ownAddresses.check(address, isIP(address) === 6 ? 'ipv6' : 'ipv4')
 }
 
 const TCP_ENDPOINT = /^tcp:\/\/(?:\[([^\]]+)\]|([^[\]:]+)):(\d+)$/

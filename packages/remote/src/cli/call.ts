@@ -121,7 +121,7 @@ async function parseArguments(
     const [, key, text] = /^([^=]+)=(.*)$/s.exec(each) ?? []
     if (key === undefined || text === undefined)
       throw new UsageError(`${each} does not have the form name=value`)
-    byName.set(key, [...(byName.get(key) ?? []), text])
+    byName.getOrInsert(key, []).push(text)
   }
   const entries = [...byName].map(async ([key, values]): Promise<[string, unknown]> => {
     const type = chooseTextSchema(key, parameters.find(({ name }) => name === key)?.type)

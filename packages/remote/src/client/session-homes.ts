@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../shared/src/bounded-map.ts'
 import type { Channel } from './channel.ts'
 import type { LocateOptions } from './context-options.ts'
 
@@ -16,15 +17,12 @@ const createHome = (): SessionHome => ({ channel: undefined, called: new WeakSet
 
 /** Lets the proxies of a context share a session, if they have the same name, tags and `wants`. */
 export class SessionHomes {
-  readonly #homes = new Map<string, SessionHome>()
+  readonly #homes = new BoundedMap<string, SessionHome>(MAX_HOMES)
 
   /** Returns the home for a new proxy. A proxy that chooses its services itself gets a home of its own. */
   get(name: string, { service, balance, tags = [], wants }: LocateOptions): SessionHome {
     if (service !== undefined || balance !== undefined) return createHome()
     const key = JSON.stringify([name, [...new Set(tags)].sort(), wants])
-    const home = this.#homes.get(key) ?? createHome()
-    const [oldest] = this.#homes.set(key, home).keys()
-    if (oldest !== undefined && this.#homes.size > MAX_HOMES) this.#homes.delete(oldest)
-    return home
+    return this.#homes.getOrInsertComputed(key, createHome)
   }
 }

@@ -108,7 +108,7 @@ export class Secrets {
     const text = value.trim().toLowerCase()
     return (
       this.occursIn(value) ||
-      (text.length >= MIN_SECRET_LENGTH && [...this.#texts].some((each) => each.includes(text)))
+      (text.length >= MIN_SECRET_LENGTH && this.#texts.values().some((each) => each.includes(text)))
     )
   }
 }
@@ -160,10 +160,8 @@ function findLabelledSecrets(text: string): string[] {
  * ignores long words that look like keys.
  */
 export function hasSecret(text: string): boolean {
-  const hasSecretPair = [...text.matchAll(NAME_VALUE_PAIR)].some(([, name = '']) => isSecretName(name))
-  return (
-    hasSecretPair || [...text.matchAll(AUTH_CREDENTIALS)].some(([, word = '']) => /\d|[a-z][A-Z]/.test(word))
-  )
+  const hasSecretPair = text.matchAll(NAME_VALUE_PAIR).some(([, name = '']) => isSecretName(name))
+  return hasSecretPair || text.matchAll(AUTH_CREDENTIALS).some(([, word = '']) => /\d|[a-z][A-Z]/.test(word))
 }
 
 /**

@@ -39,7 +39,7 @@ export class AttributeReporter {
   report(link: Link, { interface: name, context }: Invocation): void {
     const provided = this.#provider.mayDenyCalls && link.wantsMembers && this.#provider.get(name ?? '')
     if (!provided) return
-    const reports = this.#reports.get(link) ?? new WeakMap<ProvidedInterface, Report>()
+    const reports = this.#reports.getOrInsertComputed(link, () => new WeakMap())
     const previous = reports.get(provided)
     const { user, caller } = context
     if (previous?.user === user) return
@@ -47,7 +47,7 @@ export class AttributeReporter {
     // Attribute names are listed as `.name`, so no separator is needed after the interface name
     for (const each of listMemberNames(provided.members, 0))
       if (this.#rules.allows('call', provided.name + each, { key: caller.key, user })) names.add(each)
-    this.#reports.set(link, reports.set(provided, { user, names }))
+    reports.set(provided, { user, names })
     if (names.size > (previous?.names.size ?? 0))
       link.emit('HELLO', { meta: this.getReportedMeta(link, [provided.name]) })
   }

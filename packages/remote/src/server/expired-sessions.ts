@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../shared/src/bounded-map.ts'
 import type { Link } from '../session/link.ts'
 
 const MAX_EXPIRED_SESSIONS = 10_000
@@ -8,14 +9,13 @@ const MAX_EXPIRED_SESSIONS = 10_000
  */
 export class ExpiredSessions {
   /** The id of each session's last call, oldest session first. */
-  readonly #latestCalls = new Map<unknown, number | undefined>()
+  readonly #latestCalls = new BoundedMap<unknown, number | undefined>(MAX_EXPIRED_SESSIONS)
 
   /** Records a session that is about to end. */
   add(id: string, { store, runningCalls }: Link): void {
     // Later calls may rely on a login or a lock, so the client must not make them in another session
     const hasState = store.values.size + store.resources.size > 0
-    const [oldest] = this.#latestCalls.set(id, hasState ? undefined : runningCalls.latestId).keys()
-    if (this.#latestCalls.size > MAX_EXPIRED_SESSIONS) this.#latestCalls.delete(oldest)
+    this.#latestCalls.set(id, hasState ? undefined : runningCalls.latestId)
   }
 
   has(id: unknown): boolean {

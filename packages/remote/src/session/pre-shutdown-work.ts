@@ -52,7 +52,7 @@ export class PreShutdownWork {
       closing.has(id) ? id === correlationId : isEarlier
     return (
       running().some(({ id, context }) => admits(context.correlationId, id >= lastCast && id <= lastCall)) ||
-      [...streams.values()].some(({ correlationId: id }) => admits(id, this.#ids.has(id)))
+      streams.values().some(({ correlationId: id }) => admits(id, this.#ids.has(id)))
     )
   }
 }

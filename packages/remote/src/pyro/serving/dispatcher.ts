@@ -241,5 +241,5 @@ function convertResult(converter: Converter, value: unknown): PythonValue {
 
 /** Closes an iterator. Errors from its cleanup are ignored, because no reader is left to receive them. */
 function closeIterator(iterator: AnyIterator): void {
-  new Promise((resolve) => resolve(iterator.return?.())).catch(() => undefined)
+  Promise.try(() => iterator.return?.()).catch(() => undefined)
 }

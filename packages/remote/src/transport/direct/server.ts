@@ -93,7 +93,7 @@ export class DirectServerSocket extends ServerSocket {
 
   async stopListening(): Promise<void> {
     for (const each of this.#listeners) each.finish()
-    while ([...this.#silentSince.values()].some((since) => performance.now() - since < FIRST_MESSAGE_WAIT_MS))
+    while (this.#silentSince.values().some((since) => performance.now() - since < FIRST_MESSAGE_WAIT_MS))
       await pause(2)
   }
 

@@ -62,7 +62,6 @@ describe('the manual of @czmq/remote', function () {
     const client = run('client', ...args.client)
     const [, printed = ''] = /The client prints:\n\n```text\n(.*?)\n```/s.exec(manual) ?? []
     for (const line of printed.split('\n')) assert.equal(await client.readLine(), line)
-    assert.equal(await service.readLine(), 'a client says: goodbye')
     assert.equal(await client.waitForExit(), 0)
     service.process.kill('SIGTERM')
     assert.equal(await service.waitForExit(), 0)

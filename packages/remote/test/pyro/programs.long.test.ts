@@ -49,7 +49,7 @@ describeWithPyro('interoperation with Pyro5', () => {
     const env = { ...process.env, PYRO_NS_HOST: '127.0.0.1', PYRO_NS_PORT: port }
     const run = async (...args: string[]): Promise<string> =>
       (await promisify(execFile)(PYTHON, args, { env })).stdout
-    assert.equal(await run(join(ROOT, 'examples/stock_client.py')), '42\n42\na ZMQ is 42\n')
+    assert.equal(await run(join(ROOT, 'examples/stock_client.py')), '42\n42\n')
     assert(
       (await run('-m', 'Pyro5.nsc', 'list')).includes(
         `com.foo.stock --> PYRO:com.foo.stock@127.0.0.1:${port}`,

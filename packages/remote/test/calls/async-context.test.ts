@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { Busy, batch, type Context, expose, oneway } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { TRANSPORTS } from '../helpers/transports.ts'
 
 const store = new AsyncLocalStorage<string>()
@@ -27,7 +27,7 @@ for (const { name, options } of TRANSPORTS)
     }
 
     it('in a callback is the store of the caller that passed the callback, even with concurrent calls', async () => {
-      const gate = deferred()
+      const gate = Promise.withResolvers<void>()
       let waiting = 0
       const { proxy } = await serve({
         async ask(callback: Ask) {
@@ -53,7 +53,7 @@ for (const { name, options } of TRANSPORTS)
     })
 
     it('is preserved in the callback of a retried call and of a one-way call', async () => {
-      const heard = deferred<string>()
+      const heard = Promise.withResolvers<string>()
       let attempts = 0
       const { proxy } = await serve({
         ask(callback: Ask) {
@@ -79,7 +79,7 @@ for (const { name, options } of TRANSPORTS)
     })
 
     it("set by a hook stays active in a stream, in the stream's finally block and in a returned function", async () => {
-      const closed = deferred<string>()
+      const closed = Promise.withResolvers<string>()
       const { service, proxy } = await serve({
         *rows() {
           try {

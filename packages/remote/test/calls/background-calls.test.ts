@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { type CallOptions, call } from '../../src/index.ts'
 import { withStoppedClock } from '../helpers/clock.ts'
-import { deferred } from '../helpers/fixtures.ts'
 import { useServe } from '../helpers/serve.ts'
 
 describe('a call that outlasts the method which began it', () => {
@@ -9,7 +8,7 @@ describe('a call that outlasts the method which began it', () => {
 
   /** Begins a job in a method that returns at once. Resolves to its outcome after that method's deadline. */
   async function runJob(options: CallOptions): Promise<unknown> {
-    const [begun, finish] = [deferred(), deferred<string>()]
+    const [begun, finish] = [Promise.withResolvers<void>(), Promise.withResolvers<string>()]
     const { proxy: worker } = await serve({
       work(): Promise<string> {
         begun.resolve()

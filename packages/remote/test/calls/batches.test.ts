@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { until } from '../../../../test/helpers/until.ts'
 import { batch, batchSettled, oneway, RemoteError } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 describe('errors in a batch', () => {
   const { daemon: start, context } = useFixtures()
@@ -37,7 +37,7 @@ describe('one-way calls in a batch', () => {
 
   it('do not delay the result of batch(), in either a one-way or a normal batch', async () => {
     const daemon = await start()
-    const gate = deferred()
+    const gate = Promise.withResolvers<void>()
     const notes: string[] = []
     const note = async (text: string): Promise<string> => {
       notes.push(text)

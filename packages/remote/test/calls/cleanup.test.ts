@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { call, current } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { startTypeScript } from '../helpers/programs.ts'
 import { useServe } from '../helpers/serve.ts'
 
@@ -19,7 +19,7 @@ describe('a remote call after a cancellation', () => {
     ['is working', 2],
   ] as const)
     it(`is made with the caller's token in the finally block of a generator that ${state}`, async () => {
-      const [locks, seen] = [await connectToLocks(), deferred<unknown>()]
+      const [locks, seen] = [await connectToLocks(), Promise.withResolvers<unknown>()]
       const { proxy } = await serve({
         async *rows() {
           try {
@@ -36,7 +36,11 @@ describe('a remote call after a cancellation', () => {
     })
 
   it("is made with the caller's token if it is detached", async () => {
-    const [locks, seen, stop] = [await connectToLocks(), deferred<unknown>(), new AbortController()]
+    const [locks, seen, stop] = [
+      await connectToLocks(),
+      Promise.withResolvers<unknown>(),
+      new AbortController(),
+    ]
     const { proxy } = await serve({
       async work() {
         stop.abort()

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { batch, call, current, method, outsideCalls, ping, RemoteError } from '../../src/index.ts'
-import { deferred, forceTimeout, useFixtures } from '../helpers/fixtures.ts'
+import { forceTimeout, useFixtures } from '../helpers/fixtures.ts'
 import { useServe } from '../helpers/serve.ts'
 import { Stock, stockEvents } from '../helpers/stock.ts'
 
@@ -80,7 +80,7 @@ describe('the context of a call', () => {
 
   it('closes resources registered with track() when the session ends', async () => {
     const daemon = await start()
-    const released = deferred()
+    const released = Promise.withResolvers<void>()
     daemon.provide('com.foo.tracker', { track: () => current().track({ close: released.resolve }) })
     const com = context()
     await com.connect<{ track(): void }>(daemon.address, 'com.foo.tracker').track()
@@ -164,7 +164,7 @@ describe('hooks', () => {
   it('a call that waits for a hook is overtaken', async () => {
     let count = 0
     const { proxy, daemon } = await serve({ first: () => ++count, second: () => ++count })
-    const gate = deferred()
+    const gate = Promise.withResolvers<void>()
     daemon.use(({ method }, next) => (method === 'first' ? gate.promise.then(next) : next()))
     assert.deepEqual(await Promise.all([proxy.first(), proxy.second().finally(gate.resolve)]), [2, 1])
   })

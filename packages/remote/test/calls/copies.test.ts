@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { invoke } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { useServe } from '../helpers/serve.ts'
 
 describe('values passed by copy', () => {
@@ -31,7 +31,7 @@ describe('values passed by copy', () => {
   })
 
   it('the arguments of a declared one-way method are copied while the connection is made', async () => {
-    const [daemon, received, bytes] = [await start(), deferred<Buffer>(), Buffer.from('old')]
+    const [daemon, received, bytes] = [await start(), Promise.withResolvers<Buffer>(), Buffer.from('old')]
     daemon.provide('com.foo.it', { put: received.resolve }, { methods: { put: { oneway: true } } })
     const sent = invoke(context().connect(daemon.address, 'com.foo.it'), 'put', [bytes])
     bytes.write('new')

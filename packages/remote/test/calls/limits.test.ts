@@ -16,7 +16,7 @@ import {
   type Remote,
   ServiceNotAvailable,
 } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { useServe } from '../helpers/serve.ts'
 import { Stock } from '../helpers/stock.ts'
 
@@ -31,7 +31,7 @@ describe('limits', () => {
 
   it('a call beyond maxInFlight rejects with Busy', async () => {
     const daemon = await start({ maxInFlight: 2 })
-    const gate = deferred()
+    const gate = Promise.withResolvers<void>()
     daemon.provide('com.foo.gate', { wait: () => gate.promise })
     const proxy = context().connect<{ wait(): Promise<void> }>(daemon.address, 'com.foo.gate')
     const running = [proxy.wait(), proxy.wait()]
@@ -43,7 +43,7 @@ describe('limits', () => {
 
   it('Busy carries a retry delay, and the client retries automatically after that delay', async () => {
     const daemon = await start({ maxInFlight: 1 })
-    const gate = deferred()
+    const gate = Promise.withResolvers<void>()
     let tried = 0
     daemon.provide('com.foo.gate', {
       wait: () => gate.promise,
@@ -79,7 +79,7 @@ describe('limits', () => {
 
   it('maxInFlight applies to one-way calls and to ZeroJSON 1.0 clients', async () => {
     const daemon = await start({ maxInFlight: 2 })
-    const gate = deferred()
+    const gate = Promise.withResolvers<void>()
     let begun = 0
     const wait = (): Promise<void> => {
       begun++
@@ -115,7 +115,7 @@ describe('limits', () => {
 
   it('maxInFlight applies per connection, even if a broker sends the calls of several clients over one connection', async () => {
     const daemon = await start({ maxInFlight: 3 })
-    const gate = deferred()
+    const gate = Promise.withResolvers<void>()
     daemon.provide('com.foo.gate', { wait: () => gate.promise })
     using proxy = new Dealer({ linger: 0 })
     proxy.connect(daemon.address)
@@ -214,7 +214,7 @@ describe('limits', () => {
     interface Listener {
       tell(text: string): string
     }
-    const listening = deferred<{ listener: Remote<Listener> }>()
+    const listening = Promise.withResolvers<{ listener: Remote<Listener> }>()
     const listen = (listener: Remote<Listener>): void => listening.resolve({ listener })
     daemon.provide('com.foo.news', { listen })
     using silent = new Dealer({ linger: 0 })

@@ -7,7 +7,7 @@ import { call, current, type Daemon, oneway } from '../../src/index.ts'
 import { freeAddress } from '../helpers/address.ts'
 import { blockEventLoop } from '../helpers/block.ts'
 import { withStoppedClock } from '../helpers/clock.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { recordDeliveryWarnings } from '../helpers/warnings.ts'
 
 interface Log {
@@ -54,7 +54,7 @@ describe('one-way calls', () => {
   }
 
   it('of a closed session have 5 s of an unlimited grace', async () => {
-    const gate = deferred()
+    const gate = Promise.withResolvers<void>()
     const daemon = await startWithLeftCall(Number.POSITIVE_INFINITY, gate.promise)
     mock.timers.enable({ apis: ['setTimeout'] })
     try {
@@ -71,7 +71,7 @@ describe('one-way calls', () => {
   })
 
   it('of a closed session have the time of grace', async () => {
-    const gate = deferred()
+    const gate = Promise.withResolvers<void>()
     const closing = (await startWithLeftCall(600_000, gate.promise)).close()
     assert.equal(await isWaiting(closing), true)
     gate.resolve()
@@ -99,7 +99,7 @@ describe('one-way calls', () => {
   it('that are waiting for a connection are still delivered after the call that made them is cancelled', async () => {
     const [front, address] = [await start(), await freeAddress()]
     const com = context()
-    const [begun, ended] = [deferred(), deferred()]
+    const [begun, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
     const order = async (): Promise<void> => {
       oneway(com.connect<Log>(address, 'com.foo.log')).write({})
       begun.resolve()
@@ -113,7 +113,7 @@ describe('one-way calls', () => {
     await begun.promise
     cancel.abort()
     await Promise.all([cancelled, ended.promise])
-    const written = deferred()
+    const written = Promise.withResolvers<void>()
     ;(await start({ address })).provide('com.foo.log', { write: () => written.resolve() })
     await written.promise
   })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { Forwarder, mapChunks } from '../../../../test/helpers/forwarder.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { batch, type DaemonOptions, Nameserver, oneway, ping } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { collect } from '../helpers/serve.ts'
 
 const LARGE = Buffer.alloc(12_000_000)
@@ -21,7 +21,7 @@ class PausingLine extends Forwarder {
     })
 
   pauseAt(direction: 'toBackend' | 'toClient', text: string): { begun: Promise<void>; resume: () => void } {
-    const [begun, ended] = [deferred(), deferred()]
+    const [begun, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
     this.#pauses.set(direction, { text, onBegin: begun.resolve, ended: ended.promise })
     return { begun: begun.promise, resume: ended.resolve }
   }
@@ -94,7 +94,7 @@ describe('during a call that is sent in parts', () => {
   it('a graceful restart moves that call to another service, although a later call has arrived', async () => {
     made = []
     const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
-    const job = deferred()
+    const job = Promise.withResolvers<void>()
     const serve = async (name: string, options: Partial<DaemonOptions> = {}) => {
       const daemon = await start({ nameserver, ...options })
       const load = (): Promise<void> => {

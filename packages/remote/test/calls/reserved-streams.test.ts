@@ -10,7 +10,7 @@ import { collectUntil } from '../../../../test/helpers/gc.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { Busy, call, current, Nameserver, oneway } from '../../src/index.ts'
 import { reusePeriod } from '../../src/session/streams/reuse-period.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { useServe } from '../helpers/serve.ts'
 
 type Stream = AsyncIterable<Uint8Array>
@@ -96,7 +96,7 @@ describe('a stream that Node would discard', () => {
       const [daemon, com] = [await fixtures.daemon({ nameserver }), fixtures.context({ nameserver })]
       daemon.provide('com.foo.it', { store })
       await daemon.registered
-      const gate = deferred<unknown>()
+      const gate = Promise.withResolvers<unknown>()
       com.use((_, next) => gate.promise.then(next))
       const result = com.proxy<{ store: typeof store }>('name:com.foo.it').store(stream)
       gate.resolve(abandon())
@@ -132,7 +132,7 @@ describe('a stream that Node would discard', () => {
 
   for (const role of ['result', 'upload', 'one-way upload'])
     it(`does not delay a child's close event as an unread ${role}`, async () => {
-      const [child, received] = [startChild(), deferred<Stream>()]
+      const [child, received] = [startChild(), Promise.withResolvers<Stream>()]
       const { proxy } = await serve({ get: (): Stream => child.stdout, put: received.resolve })
       if (role === 'result') received.resolve(await proxy.get())
       else if (role === 'upload') await proxy.put(child.stdout)

@@ -6,7 +6,6 @@ import { PassThrough, pipeline, Readable } from 'node:stream'
 import { collectUntil } from '../../../../test/helpers/gc.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { batch, call, current, oneway, ping } from '../../src/index.ts'
-import { deferred } from '../helpers/fixtures.ts'
 import { useShortReusePeriod } from '../helpers/reuse-period.ts'
 import { collect, useServe } from '../helpers/serve.ts'
 
@@ -110,7 +109,7 @@ describe('a stream from which no item was requested', () => {
       return ping(proxy)
     },
     async 'a cancelled call'(stream) {
-      const [stop, returned] = [new AbortController(), deferred()]
+      const [stop, returned] = [new AbortController(), Promise.withResolvers<void>()]
       const { proxy } = await serve({
         async get() {
           stop.abort()
@@ -155,7 +154,7 @@ describe('a stream from which no item was requested', () => {
   for (const end of ['garbage collection', 'return()'])
     it(`cancels the upload of its call only if its caller acts (${end})`, async () => {
       const [rows, progress] = [new PassThrough({ objectMode: true }), new PassThrough()]
-      const outcome = deferred<unknown>()
+      const outcome = Promise.withResolvers<unknown>()
       const { proxy } = await serve({
         load(upload: Stream): Stream {
           const { signal } = current()

@@ -10,7 +10,7 @@ import {
   ping,
 } from '../../src/index.ts'
 import { CountingLine, type Interception } from '../helpers/counting-line.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { collect } from '../helpers/serve.ts'
 
 interface Fault {
@@ -64,7 +64,7 @@ async function readReturnValue(stream: AsyncIterator<unknown>): Promise<unknown[
 }
 
 function createService() {
-  const gate = deferred()
+  const gate = Promise.withResolvers<void>()
   /** For each resource or instance, how often it was released. */
   const releases: number[] = []
   /** What each run of a method has read from its upload. */

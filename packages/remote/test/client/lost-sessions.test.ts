@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { setImmediate } from 'node:timers/promises'
 import { type Context, current, type Daemon, type DaemonOptions, SessionExpired } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 describe('after a lost session', () => {
   const { daemon: start, context } = useFixtures()
@@ -83,7 +83,7 @@ describe('after a lost session', () => {
   it('a call that waits in a hook fails, although the program has begun a new session meanwhile', async () => {
     const com = context()
     const shop = await connect(com)
-    const gate = deferred()
+    const gate = Promise.withResolvers<void>()
     com.use(({ args }, next) => (String(args) === 'b' ? gate.promise.then(next) : next()))
     const delayed = shop.order('b')
     await assert.rejects(shop.order('a'), SessionExpired)

@@ -13,7 +13,7 @@ import {
   SessionExpired,
 } from '../../src/index.ts'
 import { freeAddress } from '../helpers/address.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { useStoredNotice } from '../helpers/stored-notice.ts'
 import { TRANSPORTS } from '../helpers/transports.ts'
 
@@ -24,7 +24,7 @@ for (const { name: transport, options: sockets } of TRANSPORTS)
     async function connect(options: ContextOptions = {}) {
       const listeners = new Set<(event: string) => unknown>()
       const signals: AbortSignal[] = []
-      const gate = deferred<string>()
+      const gate = Promise.withResolvers<string>()
       const service = {
         work(): Promise<string> {
           signals.push(current().signal)
@@ -117,7 +117,7 @@ describe('a proxy whose session is at a crashed service', () => {
   ] as const)
     it(`moves without waiting for the lease, and fails a waiting call, ${title}`, async () => {
       const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
-      const begun = deferred()
+      const begun = Promise.withResolvers<void>()
       const shop = {
         choose(): void {
           current().session.set('currency', 'EUR')

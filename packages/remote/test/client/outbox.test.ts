@@ -15,7 +15,7 @@ import {
   type Remote,
 } from '../../src/index.ts'
 import { freeAddress } from '../helpers/address.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { recordDeliveryWarnings } from '../helpers/warnings.ts'
 
 interface Notes {
@@ -31,7 +31,7 @@ describe('a one-way call that cannot be delivered', () => {
 
   async function serve(options: Partial<DaemonOptions> = {}) {
     const service = await daemon(options)
-    const gate = deferred()
+    const gate = Promise.withResolvers<void>()
     const notes: unknown[] = []
     const note = (value: unknown): void => void notes.push(value)
     service.provide('test.notes', {
@@ -197,7 +197,7 @@ describe('a one-way call that cannot be delivered', () => {
   })
 
   it('counts as failed in the metrics if too many calls are in flight', async () => {
-    const [service, gate] = [await daemon({ maxInFlight: 1, metrics: true }), deferred()]
+    const [service, gate] = [await daemon({ maxInFlight: 1, metrics: true }), Promise.withResolvers<void>()]
     service.provide('test.notes', { wait: () => gate.promise })
     also({ close: () => gate.resolve() })
     const proxy = context().connect<Notes>(service.address, 'test.notes')

@@ -15,7 +15,7 @@ import {
   oneway,
   ping,
 } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { useShortReusePeriod } from '../helpers/reuse-period.ts'
 import { useServe } from '../helpers/serve.ts'
 
@@ -97,7 +97,7 @@ describe('call retries', () => {
     })
 
   it('a stream argument stays open across Busy replies, and is closed after the last attempt', async () => {
-    const [service, gate] = [await daemon({ maxInFlight: 1 }), deferred()]
+    const [service, gate] = [await daemon({ maxInFlight: 1 }), Promise.withResolvers<void>()]
     service.provide('test.retry', { ...serviceNamed('one'), wait: () => gate.promise })
     const proxy = context().connect<Service & { wait(): void }>(service.address, 'test.retry')
     const waiting = proxy.wait()
@@ -195,7 +195,7 @@ describe('a one-way call that waits for a connection', () => {
   const { also, context, daemon } = useFixtures()
 
   async function start() {
-    const [service, noted] = [await daemon(), deferred<unknown>()]
+    const [service, noted] = [await daemon(), Promise.withResolvers<unknown>()]
     const notes = {
       items: async (items: AsyncIterable<number>) => noted.resolve(await uploadTo('notes')(items)),
       bytes: (bytes: Buffer) => noted.resolve(bytes),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { collectRepeatedly } from '../../../../test/helpers/gc.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { call, current, isProxy, oneway, ping, release, uriOf } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 describe('callbacks', () => {
   const { daemon: start, context } = useFixtures()
@@ -19,7 +19,7 @@ describe('callbacks', () => {
   }
 
   it('inherit the remaining time of the enclosing call, and use their own timeout once that call has ended', async () => {
-    const late = deferred()
+    const late = Promise.withResolvers<void>()
     const lefts: unknown[] = []
     const left = (): number => current().remaining
     const installer = await serve(async (ask) => {

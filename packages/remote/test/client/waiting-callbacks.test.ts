@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { EventEmitter } from 'node:events'
 import { oneway, release } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { TRANSPORTS } from '../helpers/transports.ts'
 
 type Listener = (page: Buffer) => unknown
@@ -21,7 +21,7 @@ for (const { name, options } of TRANSPORTS)
       Array.from({ length: PAGE_COUNT }, () => listener(Buffer.alloc(10_000)))
 
     it('get the calls that wait, even if the service has released them', async () => {
-      const results = deferred<unknown[]>()
+      const results = Promise.withResolvers<unknown[]>()
       function replay(listener: Listener): void {
         results.resolve(burst(listener))
         release(listener)

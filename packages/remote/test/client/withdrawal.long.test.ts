@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Nameserver, ping } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 /** A delay that exceeds the time after which a call normally stops waiting for a lookup. */
 const SLOW_LOOKUP_MS = 2700
@@ -36,7 +36,7 @@ describe('a call of a withdrawn interface', () => {
   })
 
   it('does not rely on a lookup that was answered before the other service registered', async () => {
-    const [answered, delivered] = [deferred(), deferred()]
+    const [answered, delivered] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
     const { proxy, startService } = await setUp(() => {
       answered.resolve()
       return delivered.promise

@@ -1,6 +1,5 @@
 import { Readable } from 'node:stream'
 import { assign, batchSettled, isProxy, oneway, type Remote } from '../../src/index.ts'
-import { deferred } from '../helpers/fixtures.ts'
 import type { Store } from './store.ts'
 
 /** The state of a program. In a remote run, its stores are proxies, and all their results are promises. */
@@ -79,7 +78,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
     return [items, end]
   },
   async leave({ store }, value) {
-    const cleanup = deferred()
+    const cleanup = Promise.withResolvers<void>()
     for await (const _ of store.repeat(value, cleanup.resolve)) break
     await cleanup.promise
   },

@@ -17,7 +17,7 @@ import {
   release,
   Timeout,
 } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { HEARTBEAT, SHORT_HEARTBEAT } from '../helpers/heartbeats.ts'
 import { startTypeScript } from '../helpers/programs.ts'
 
@@ -35,14 +35,14 @@ describe('when a connection breaks', function () {
     large(): Buffer
     forever(): Promise<void>
   }>
-  let gate = deferred()
+  let gate = Promise.withResolvers<void>()
   let calls = 0
   let left: string[] = []
 
   beforeEach(async () => {
     calls = 0
     left = []
-    gate = deferred()
+    gate = Promise.withResolvers<void>()
     daemon = await start({ heartbeat: HEARTBEAT, linger: 60_000 })
     const provided = {
       count: () => ++calls,
@@ -132,8 +132,14 @@ describe('when a connection breaks', function () {
 
   it('a new call waits for the reconnection', async () => {
     assert.equal(await worker.count(), 1)
+    const { connections } = forwarder
     forwarder.cut()
+    // The client has noticed the outage once it tries to reconnect
+    await until(() => forwarder.connections > connections)
     const waiting = worker.count()
+    const attempts = forwarder.connections
+    await until(() => forwarder.connections > attempts)
+    assert.equal(calls, 1)
     forwarder.restore()
     assert.equal(await waiting, 2)
   })

@@ -28,7 +28,7 @@ import {
 } from '../../src/index.ts'
 import { freeAddress } from '../helpers/address.ts'
 import { blockEventLoop } from '../helpers/block.ts'
-import { deferred, LONG_TIMEOUTS, useFixtures } from '../helpers/fixtures.ts'
+import { LONG_TIMEOUTS, useFixtures } from '../helpers/fixtures.ts'
 import { estimateGrowth, type Memory, measureMemory } from '../helpers/memory.ts'
 import { Network } from '../helpers/network.ts'
 import { Program, RUNNER, startTypeScript } from '../helpers/programs.ts'
@@ -185,7 +185,7 @@ describe('@czmq/remote under faults', function () {
 
   it('retries calls on another service if the first one is busy', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
-    const gate = deferred()
+    const gate = Promise.withResolvers<void>()
     const counts = [0, 0]
     for (const index of [0, 1]) {
       const daemon = await start({ nameserver: names.address, maxInFlight: 3 })

@@ -55,8 +55,3 @@ export async function forceTimeout(
   for (let timeout = 50; !hasBegun(); timeout *= 2)
     await assert.rejects(async () => make(timeout), { name: /^(Timeout|ServiceNotAvailable)$/ })
 }
-
-/** Returns a promise and its `resolve` function. */
-export function deferred<T = void>(): { promise: Promise<T>; resolve: (value: T) => void } {
-  return Promise.withResolvers<T>()
-}

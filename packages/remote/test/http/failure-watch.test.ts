@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { BadRequest, current, type Daemon, METRICS, type Remote } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { recordDeliveryWarnings } from '../helpers/warnings.ts'
 
 describe('a failure listener passed to org.czmq.metrics.read()', () => {
@@ -59,7 +59,7 @@ describe('a failure listener passed to org.czmq.metrics.read()', () => {
   })
 
   it('causes no warning if it rejects after a later read() has replaced it', async () => {
-    const { promise, resolve } = deferred()
+    const { promise, resolve } = Promise.withResolvers<void>()
     await metrics.read(() => promise.then(() => Promise.reject(new Error('late'))))
     await fail()
     await listen('second')
@@ -71,7 +71,7 @@ describe('a failure listener passed to org.czmq.metrics.read()', () => {
 
   it('causes no warning if the client disconnects while being notified', async () => {
     const other = context()
-    const [called, left] = [deferred(), deferred()]
+    const [called, left] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
     made.provide('com.foo.b', { track: () => current().track({ close: left.resolve }) })
     await other.connect<{ read(listener: unknown): unknown }>(made.address, METRICS).read(() => {
       called.resolve()

@@ -5,7 +5,7 @@ import { until } from '../../../../test/helpers/until.ts'
 import { HttpGateway, type HttpGatewayOptions } from '../../src/http.ts'
 import { Busy, current, Demo, Echo, idempotent, method, provides, RemoteError } from '../../src/index.ts'
 import { TestBed } from '../../src/testing.ts'
-import { deferred, LONG_TIMEOUTS } from '../helpers/fixtures.ts'
+import { LONG_TIMEOUTS } from '../helpers/fixtures.ts'
 
 const shopEvents: string[] = []
 
@@ -315,7 +315,7 @@ describe('the HTTP gateway', () => {
     const socket = connect(Number(new URL(gateway.url).port), '127.0.0.1')
     socket.on('error', () => undefined)
     socket.end('GET http://[ HTTP/1.1\r\nhost: localhost\r\n\r\n')
-    const { promise, resolve } = deferred<string>()
+    const { promise, resolve } = Promise.withResolvers<string>()
     socket.once('data', (bytes) => resolve(String(bytes)))
     assert.match(await promise, /^HTTP\/1.1 400/)
     const answer = await fetch(`${gateway.url}call/com.foo.shop/endless`)

@@ -6,14 +6,16 @@ import { until } from '../../../../test/helpers/until.ts'
 import { HandshakeQueue, MAX_CONCURRENT_HANDSHAKES, MAX_SLOT_MS } from '../../src/http/handshake-queue.ts'
 import { HttpGateway } from '../../src/http.ts'
 import { Nameserver } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 describe("the gateway's CURVE handshakes", () => {
   const { also, context } = useFixtures()
 
   it('have a concurrency limit, which does not delay requests to instances without CURVE', async () => {
     const queue = new HandshakeQueue()
-    const replies = Array.from({ length: MAX_CONCURRENT_HANDSHAKES + 2 }, () => deferred<number>())
+    const replies = Array.from({ length: MAX_CONCURRENT_HANDSHAKES + 2 }, () =>
+      Promise.withResolvers<number>(),
+    )
     let begun = 0
     const results = replies.map(({ promise }) =>
       queue.run({ key: 'a key' }, () => {

@@ -8,7 +8,6 @@ import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { checkAccessible, isInView, textsOf, waitForText } from '../../../../test/helpers/tab.ts'
 import { until } from '../../../../test/helpers/until.ts'
-import { deferred } from '../helpers/fixtures.ts'
 import { useDashboard } from './page.ts'
 
 describeWith('chromium', hasBrowser, "the dashboard's calls", function () {
@@ -31,7 +30,7 @@ describeWith('chromium', hasBrowser, "the dashboard's calls", function () {
   }
 
   it('are made once for a double click or a held Enter key, and not while one is running', async () => {
-    const release = deferred<void>()
+    const release = Promise.withResolvers<void>()
     await start('/1', { pay: (_amount: string) => release.promise })
     await open('#/calls')
     await page.locator('[data-argument=_amount]').fill('5')

@@ -10,7 +10,7 @@ import {
   outsideCalls,
   type Remote,
 } from '../../src/index.ts'
-import { deferred, forceTimeout, useFixtures } from '../helpers/fixtures.ts'
+import { forceTimeout, useFixtures } from '../helpers/fixtures.ts'
 
 /** Resolves when the current call is aborted. */
 function waitForAbort(): Promise<unknown> {
@@ -29,7 +29,7 @@ describe('work that outlives its call', () => {
   })
 
   it('can make calls after the original call has returned or was cancelled', async () => {
-    const gate = deferred()
+    const gate = Promise.withResolvers<void>()
     const prices: Promise<number>[] = []
     const contexts: CallContext[] = []
     const watcher = {
@@ -54,9 +54,9 @@ describe('work that outlives its call', () => {
   })
 
   it('can make calls after the stream that started the work was closed', async () => {
-    const gate = deferred()
+    const gate = Promise.withResolvers<void>()
     const prices: Promise<number>[] = []
-    const left = deferred()
+    const left = Promise.withResolvers<void>()
     const methods = {
       async *listen() {
         prices.push(gate.promise.then(() => stock.price()))
@@ -90,7 +90,7 @@ describe('work that outlives its call', () => {
 
   it('can start and register a daemon, even if the original call is cancelled', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 1000 }))
-    const started = deferred<Daemon>()
+    const started = Promise.withResolvers<Daemon>()
     const supervisor = {
       start: async () => {
         const options = { address: 'tcp://127.0.0.1:*', nameserver: names.address, grace: 1000 }
@@ -117,7 +117,7 @@ describe('work that outlives its call', () => {
     const listed = await start({ nameserver: names.address })
     listed.provide('com.foo.listed', { price: () => 43 })
     await listed.registered
-    const gate = deferred()
+    const gate = Promise.withResolvers<void>()
     const inside = context({ nameserver: names.address })
     inside.use(async (_, next) => {
       await gate.promise

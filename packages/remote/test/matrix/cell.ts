@@ -1,5 +1,4 @@
 import { close, createReadStream, open, type ReadStream, read } from 'node:fs'
-import { deferred } from '../helpers/fixtures.ts'
 import type { Ending } from './endings.ts'
 import type { Payload } from './payloads.ts'
 import type { Way } from './ways.ts'
@@ -42,7 +41,7 @@ export class Cell {
   readonly problems: Set<string> = new Set()
   /** Keeps streams alive. Garbage collection would close a leaked stream, and so hide the leak. */
   readonly pinned: unknown[] = []
-  readonly #resumed = deferred()
+  readonly #resumed = Promise.withResolvers<void>()
   readonly #openings: Promise<void>[] = []
 
   constructor(way: Way, payload: Payload, ending: Ending, timeout: number) {

@@ -17,7 +17,7 @@ import {
 } from '../../src/index.ts'
 import { REPLICATION } from '../../src/nameserver/replication.ts'
 import { freeAddress } from '../helpers/address.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { record } from '../helpers/records.ts'
 
 const DAY_MS = 86_400_000
@@ -44,7 +44,7 @@ describe('a nameserver that restarts', () => {
 
   /** Starts a nameserver whose peer sends a record only when `send` is called. */
   async function startWithSlowPeer(known: NameRecord) {
-    const gate = deferred()
+    const gate = Promise.withResolvers<void>()
     const peer = await daemon({ address: at('peer'), grace: 0 })
     async function* read(): AsyncGenerator<unknown[]> {
       await gate.promise

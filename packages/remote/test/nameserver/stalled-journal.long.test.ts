@@ -12,7 +12,7 @@ import {
   type NameserverOptions,
   type Registering,
 } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 const LEASE_MS = 3_600_000
 
@@ -36,7 +36,7 @@ describe('a nameserver whose disk does not respond', () => {
   async function stall(): Promise<() => boolean> {
     const handle = await open(path())
     await handle.close()
-    const { promise, resolve } = deferred()
+    const { promise, resolve } = Promise.withResolvers<void>()
     recover = resolve
     const flush = mock.method(Object.getPrototypeOf(handle) as FileHandle, 'datasync', () => promise)
     return () => flush.mock.callCount() > 0

@@ -14,7 +14,7 @@ import { References } from '../../src/pyro/serving/references.ts'
 import { createLocalTarget } from '../../src/pyro/serving/target.ts'
 import { SERIALIZERS } from '../../src/pyro/values/serializers.ts'
 import { PyroGateway, type PyroGatewayOptions } from '../../src/pyro.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { describeWithPyro, sharedPython } from './python.ts'
 
 const message = (type: number, data: string): Buffer =>
@@ -27,14 +27,14 @@ describeWithPyro('a PyroGateway at its limits', () => {
   const python = sharedPython()
   const expect = (code: string, expected: string | RegExp): Promise<void> => python().expect(code, expected)
   const kept: unknown[] = []
-  let gate = deferred()
+  let gate = Promise.withResolvers<void>()
 
   /** Starts a gateway, and defines `uri`, `port` and the proxy `desk` in Python. */
   async function start(options: Partial<PyroGatewayOptions> = {}): Promise<PyroGateway> {
     const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const service = await daemon({ nameserver })
     kept.length = 0
-    gate = deferred()
+    gate = Promise.withResolvers<void>()
     service.provide('desk', {
       size: (value: string) => value.length,
       hold: async (value: unknown) => kept.push(value) && gate.promise,
@@ -218,7 +218,7 @@ describe("the limits of Pyro's sessions and connections", () => {
     await once(server, 'listening')
     const client = connect((server.address() as AddressInfo).port, '127.0.0.1')
     const [socket] = (await once(server, 'connection')) as [Socket]
-    const gate = deferred()
+    const gate = Promise.withResolvers<void>()
     const admit = (): Access => ({ open: () => gate.promise.then(open) })
     const limits = { timeout: 1, maxMessageSize: 10_000, budget: new MemoryBudget(1), streams: new Map() }
     const peer = new Peer(socket, { ...limits, caller, admit })

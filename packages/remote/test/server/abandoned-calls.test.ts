@@ -11,7 +11,7 @@ import {
   ping,
   type Remote,
 } from '../../src/index.ts'
-import { deferred, forceTimeout, useFixtures } from '../helpers/fixtures.ts'
+import { forceTimeout, useFixtures } from '../helpers/fixtures.ts'
 
 interface Service {
   save(value?: number): void
@@ -20,9 +20,9 @@ interface Service {
 
 describe('a call that is queued in a daemon', () => {
   const { context, daemon } = useFixtures()
-  let [saved, waiting, gate] = [0, 0, deferred()]
+  let [saved, waiting, gate] = [0, 0, Promise.withResolvers<void>()]
   beforeEach(() => {
-    ;[saved, waiting, gate] = [0, 0, deferred()]
+    ;[saved, waiting, gate] = [0, 0, Promise.withResolvers<void>()]
   })
 
   const save = (): void => void saved++

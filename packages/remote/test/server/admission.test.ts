@@ -12,7 +12,7 @@ import {
   ServiceNotAvailable,
 } from '../../src/index.ts'
 import { withStoppedClock } from '../helpers/clock.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 interface Room {
   who(): string
@@ -93,7 +93,7 @@ describe('a handshake', () => {
   })
 
   it('holds back calls until the handshake completes, then runs them in order', async () => {
-    const { promise, resolve } = deferred()
+    const { promise, resolve } = Promise.withResolvers<void>()
     const daemon = await room(() => promise)
     const proxy = connect(daemon, context())
     const counts = [proxy.count(), proxy.count(), proxy.count()]
@@ -131,7 +131,7 @@ describe('a handshake', () => {
   })
 
   it('refuses further calls once maxInFlight calls are waiting for the handshake to complete', async () => {
-    const { promise, resolve } = deferred()
+    const { promise, resolve } = Promise.withResolvers<void>()
     const daemon = await start({ handshake: () => promise, maxInFlight: 10 })
     const stranger = also(new Dealer({ linger: 0 }))
     stranger.connect(daemon.address)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { Request } from 'czmq'
 import { type Daemon, method, Nameserver, provides, type Remote } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 /**
  * A long grace period. A call that waits for itself fails with Timeout, or with ConnectionLost after this
@@ -37,7 +37,7 @@ describe('when a remote method closes its own daemon', () => {
   })
 
   it('replies to calls that await close() after all other calls', async () => {
-    const [gate, together] = [deferred(), deferred()]
+    const [gate, together] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
     let stopping = 0
     let isDone = false
     const job = {
@@ -78,7 +78,7 @@ describe('when a remote method closes its own daemon', () => {
 
   it('the caller receives the reply even if another call never ends', async () => {
     daemon = await start({ grace: 50 })
-    const begun = deferred()
+    const begun = Promise.withResolvers<void>()
     daemon.provide('com.foo.control', service)
     const never = (): Promise<void> => {
       begun.resolve()

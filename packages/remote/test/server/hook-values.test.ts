@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { until } from '../../../../test/helpers/until.ts'
 import { call, current, type DaemonOptions, type Hook, type ProvideOptions } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { collect } from '../helpers/serve.ts'
 
 /** A token is its user's name, and may end with the number of its renewal. */
@@ -31,7 +31,7 @@ describe("a hook's value in a session that several users share", () => {
     const bank = {
       read,
       readLater(): Promise<unknown> {
-        const gate = deferred()
+        const gate = Promise.withResolvers<void>()
         gates.push(gate.resolve)
         return gate.promise.then(() => read())
       },

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { call, ping, type Remote, Timeout } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { TRANSPORTS } from '../helpers/transports.ts'
 
 const MAX_UNREAD = 10_000
@@ -65,7 +65,7 @@ for (const { name, options } of TRANSPORTS)
     it('take their whole upload while its reader is slow, so that the sender can close', async () => {
       const [daemon, com] = [await start(options), context(options)]
       const chunks = Array.from({ length: 250 }, () => Buffer.alloc(128 * 1024))
-      const count = deferred<unknown>()
+      const count = Promise.withResolvers<unknown>()
       let isSent = false
       async function* upload(): AsyncGenerator<Buffer> {
         yield* chunks

@@ -17,7 +17,7 @@ import {
   ServiceNotAvailable,
 } from '../../src/index.ts'
 import { blockEventLoop } from '../helpers/block.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 describe('a draining daemon on a slow connection', () => {
   const { also, context, daemon } = useFixtures()
@@ -27,7 +27,7 @@ describe('a draining daemon on a slow connection', () => {
     const stored: number[] = []
     const store = ({ length }: Uint8Array): void => void stored.push(length)
     service.provide('test.shop', { store })
-    const began = deferred()
+    const began = Promise.withResolvers<void>()
     let slowUntil = 0
     // Until `slowUntil`, forward 4 kB every 10 ms
     const throttle = (chunk: Buffer): Promise<Buffer> => {
@@ -50,7 +50,7 @@ describe('a draining daemon on a slow connection', () => {
     const stored: string[] = []
     const store = (text: string): void => void stored.push(text)
     service.provide('test.shop', { store })
-    const unblocked = deferred()
+    const unblocked = Promise.withResolvers<void>()
     // Hold the call until the daemon has announced its shutdown, and has then been blocked
     const hold = async (chunk: Buffer): Promise<Buffer> => {
       if (chunk.includes('in transit')) await unblocked.promise
@@ -78,7 +78,7 @@ describe('when a daemon shuts down', function () {
 
   it('new calls are refused, and running calls finish', async () => {
     const daemon = await start({ grace: 60_000 })
-    const gate = deferred()
+    const gate = Promise.withResolvers<void>()
     daemon.provide('com.foo.gate', { wait: () => gate.promise.then(() => 'finished') })
     const proxy = context().connect<{ wait(): Promise<string> }>(daemon.address, 'com.foo.gate')
     const running = proxy.wait()
@@ -92,7 +92,7 @@ describe('when a daemon shuts down', function () {
 
   it('running one-way calls and streams are allowed to finish', async () => {
     const daemon = await start({ grace: 60_000 })
-    const gate = deferred()
+    const gate = Promise.withResolvers<void>()
     let finished = 0
     daemon.provide('com.foo.gate', {
       wait: async () => {
@@ -127,7 +127,7 @@ describe('when a daemon shuts down', function () {
   it('a running call finishes if grace, timeout and connectTimeout are all Infinity', async () => {
     const forEver = Number.POSITIVE_INFINITY
     const daemon = await start({ grace: forEver })
-    const gate = deferred()
+    const gate = Promise.withResolvers<void>()
     const target = { wait: () => gate.promise.then(() => 'finished') }
     daemon.provide('com.foo.gate', target)
     const com = context({ connectTimeout: forEver, timeout: forEver })
@@ -192,7 +192,7 @@ describe('when a daemon shuts down', function () {
 
   it("batches fail over to another daemon; after the client's context closes, they reject at once", async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
-    const gate = deferred()
+    const gate = Promise.withResolvers<void>()
     const daemons: Daemon[] = []
     for (const service of ['/one', '/two']) {
       const daemon = await start({ nameserver: names.address, service, grace: 60_000 })

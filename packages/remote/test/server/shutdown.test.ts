@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { current, expose, oneway } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 interface Order {
   total(): number
@@ -20,7 +20,7 @@ describe('a draining daemon', () => {
   async function start() {
     const service = await daemon({ grace: 60_000 })
     const order = () => expose({ total: () => 42 })
-    const [draining, gate] = [deferred(), deferred()]
+    const [draining, gate] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
     service.provide('test.shop', {
       async *orders() {
         yield* [order(), order()]

@@ -11,7 +11,7 @@ import {
   type ProvideOptions,
   type Remote,
 } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { collect } from '../helpers/serve.ts'
 import { recordDeliveryWarnings } from '../helpers/warnings.ts'
 
@@ -153,7 +153,7 @@ describe('an interface that does not declare sessions', () => {
 
   it('throws nothing after its call has ended', async () => {
     const { daemon, connect, login } = await serve()
-    const gate = deferred()
+    const gate = Promise.withResolvers<void>()
     let late: Promise<unknown> | undefined
     daemon.provide('com.foo.jobs', {
       read(): void {

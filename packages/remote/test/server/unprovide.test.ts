@@ -11,7 +11,7 @@ import {
   provides,
   SessionExpired,
 } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 interface WhoAmIApi {
   who(): string
@@ -93,7 +93,7 @@ describe('a withdrawn interface', () => {
   })
 
   it('finishes running calls and streams, and then disposes of its instances', async () => {
-    const { promise, resolve } = deferred()
+    const { promise, resolve } = Promise.withResolvers<void>()
     Desk.gate = promise
     const daemon = await start()
     daemon.provide(Desk)

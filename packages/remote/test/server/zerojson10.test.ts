@@ -26,7 +26,7 @@ import {
 } from '../../src/index.ts'
 import { SessionTable10 } from '../../src/server/zerojson10-sessions.ts'
 import { freeAddress } from '../helpers/address.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { findPython, Program } from '../helpers/programs.ts'
 import { useServe } from '../helpers/serve.ts'
 
@@ -299,7 +299,7 @@ describe('calls to a ZeroJSON 1.0 service', () => {
   })
 
   it('a ZeroJSON 1.0 call that was sent fails with Timeout, which invites no retry', async () => {
-    const [started, gate] = [deferred(), deferred()]
+    const [started, gate] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
     const { com, daemon } = await serve({
       ping: () => true,
       work() {

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { call, Demo, Echo, invoke } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 describe('the demo services', () => {
   const { daemon: start, context } = useFixtures()
 
   it('provide methods that echo, throw, stream, wait and invoke a callback', async () => {
-    const { promise: noted, resolve: note } = deferred<string>()
-    const { promise: ended, resolve: shutdown } = deferred()
+    const { promise: noted, resolve: note } = Promise.withResolvers<string>()
+    const { promise: ended, resolve: shutdown } = Promise.withResolvers<void>()
     const daemon = await start()
     daemon.provide(new Echo({ note, shutdown: () => shutdown() }))
     daemon.provide(Demo)

@@ -9,13 +9,13 @@ import {
   prometheusText,
   RemoteError,
 } from '../../src/index.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 describe('daemon metrics and logs', () => {
   const { daemon: start, context } = useFixtures()
 
   it('record the number, outcome and duration of calls for each method', async () => {
-    const { promise, resolve } = deferred<string>()
+    const { promise, resolve } = Promise.withResolvers<string>()
     const daemon = await start({ metrics: true })
     daemon.provide('com.foo.stock', {
       price: (symbol: string) => (symbol === '?' ? null : fail()),

@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict'
 import { ReleaseSender } from '../../src/session/references/releases.ts'
-import { deferred } from '../helpers/fixtures.ts'
 
 describe('release messages', () => {
   const sent: string[] = []
   let isConnected = true
   let nextId = 1
   let asked = 0
-  let answer = deferred()
+  let answer = Promise.withResolvers<void>()
   const made = (): ReleaseSender =>
     new ReleaseSender(
       (frames) => isConnected && sent.push(String(frames)) > 0,
@@ -28,7 +27,7 @@ describe('release messages', () => {
     isConnected = true
     nextId = 1
     asked = 0
-    answer = deferred()
+    answer = Promise.withResolvers<void>()
   })
 
   it('are kept for resending until the reply to a later call confirms that they arrived', () => {

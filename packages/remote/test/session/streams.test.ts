@@ -15,7 +15,7 @@ import { Encoder } from '../../src/protocol/encoder.ts'
 import { Inflow } from '../../src/session/streams/inflow.ts'
 import { Outflow } from '../../src/session/streams/outflow.ts'
 import type { StreamPort } from '../../src/session/streams/stream-port.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 async function collect<T>(stream: AsyncIterable<T>, into: T[] = []): Promise<T[]> {
   for await (const each of stream) into.push(each)
@@ -154,7 +154,7 @@ describe('streams', () => {
   })
 
   it('end on both sides when the signal of their call is aborted', async () => {
-    const ended = deferred()
+    const ended = Promise.withResolvers<void>()
     let begun = 0
     const streams = connect({
       async *listen() {

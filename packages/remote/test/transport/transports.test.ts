@@ -11,7 +11,7 @@ import { batch, call, current, expose, Nameserver, oneway, ping, type RemoteErro
 import { getRetryDelay } from '../../src/transport/connector.ts'
 import { probe } from '../../src/transport/probe.ts'
 import { withStoppedClock } from '../helpers/clock.ts'
-import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { TRANSPORTS } from '../helpers/transports.ts'
 
 interface WhoAmIApi {
@@ -29,7 +29,7 @@ for (const { name, options } of TRANSPORTS)
 
     async function serve(who: string, more: Parameters<typeof daemon>[0] = {}) {
       const service = await daemon({ ...options, grace: 60_000, ...more })
-      const gate = deferred()
+      const gate = Promise.withResolvers<void>()
       const notes: unknown[] = []
       also({ close: () => gate.resolve() })
       service.provide('test.who', {

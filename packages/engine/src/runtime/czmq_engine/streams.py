@@ -16,7 +16,8 @@ if TYPE_CHECKING:
     from .stream_task import StreamTask
 
 # The limits for one `pull` request
-MAX_PULL_ITEMS, MAX_PULL_BYTES, MAX_PULL_SECONDS = 32, 1_000_000, 0.005
+BASE_PULL_ITEMS, MAX_PULL_ITEMS, MAX_PULL_BYTES, MAX_PULL_SECONDS = 32, 512, 1_000_000, 0.005
+PROMPT_PULL_SECONDS = 0.005  # a reader keeps up if it sends its next request within this time
 # The time for closing all streams at exit. After 5 s the engine is killed, and its files are not flushed
 EXIT_CLOSE_SECONDS = 3
 END = object()
@@ -97,6 +98,8 @@ class Stream:
         self.task = state.engine.get_task(state.engine.running())
         self.steps: Any = None
         self.asyncio_task: StreamTask | None = None
+        self.streak = 0  # the number of items that were sent since the reader last failed to keep up
+        self.pulled_at = 0.0  # when the last item was sent
 
     def open(self, make: Callable[[], Any]) -> None:
         state.engine.enter_stream(self.task)
@@ -113,8 +116,13 @@ class Stream:
             )
 
     def pull(self) -> bool:
-        end, size = perf_counter() + MAX_PULL_SECONDS, 0
-        for _ in range(MAX_PULL_ITEMS):
+        start, size = perf_counter(), 0
+        if start - self.pulled_at > PROMPT_PULL_SECONDS:
+            self.streak = 0
+        # Send more than the base only to a reader that keeps up. Its first two requests do not show that
+        max_items = min(MAX_PULL_ITEMS, max(BASE_PULL_ITEMS, self.streak // 2))
+
+        for _ in range(max_items):
             item = self.next_item()
             if item is END:
                 return True
@@ -126,7 +134,9 @@ class Stream:
                 raise
             state.engine.send(ITEM, self.task.number, text, frames)
             size += len(text) + sum(map(len, frames))
-            if size >= MAX_PULL_BYTES or perf_counter() >= end:
+            self.streak += 1
+            self.pulled_at = perf_counter()
+            if size >= MAX_PULL_BYTES or self.pulled_at - start >= MAX_PULL_SECONDS:
                 break
         return False
 

@@ -5,15 +5,14 @@
 //          `|fold` means the second pass of a repeated hour
 //   rest   the seconds by which the time's clock is ahead of the Date: its UTC offset, and its part below a millisecond
 //
-// A column's mark is `FORM;RESTS`, with deflated doubles in base64, or with none if all are 0. The rest of a Date that
-// the program has made or changed is NaN.
+// The rest of a Date that the program has made or changed is NaN. A column's mark is `FORM;RESTS` (see time-rests.ts).
 //
 // JavaScript sends all marks in `$zones`, which 0.4.0 ignores and fingerprints omit. Python appends the mark of a single
 // time to its tag, which is shorter.
 
 import { types } from 'node:util'
-import { constants, deflateSync, inflateSync } from 'node:zlib'
 import { type Column, isMissing } from './columns.ts'
+import { formatRests, parseRests } from './time-rests.ts'
 
 /** From coarse to fine. */
 const UNITS = ['s', 'ms', 'us', 'ns']
@@ -29,14 +28,14 @@ class Target {
 
 class PrivateMark extends Target {
   readonly #form: string
-  /** The time for which the rest is valid. */
-  readonly #time: number
+  /** The low 32 bits of the time for which the rest is valid. The whole time would cost each Date an allocation. */
+  readonly #timeBits: number
   readonly #rest: number
 
-  constructor(target: Date | Column, form: string, time = Number.NaN, rest = Number.NaN) {
+  constructor(target: Date | Column, form: string, time = 0, rest = Number.NaN) {
     super(target)
     this.#form = form
-    this.#time = time
+    this.#timeBits = time | 0
     this.#rest = rest
   }
 
@@ -46,7 +45,8 @@ class PrivateMark extends Target {
 
   /** Returns NaN for a Date that the program has made or changed. */
   static getRest(date: Date): number {
-    return #rest in date && date.#time === date.getTime() ? date.#rest : Number.NaN
+    const time = date.getTime()
+    return #rest in date && date.#timeBits === (time | 0) && !Number.isNaN(time) ? date.#rest : Number.NaN
   }
 }
 
@@ -91,8 +91,8 @@ export function decodeDate({ $, $zones }: EncodedDate, time: number): Date {
 }
 
 export function decodeDateColumn(times: Float64Array, mark: string | null | undefined): (Date | null)[] {
-  const [form, deflated] = mark?.split(';') ?? []
-  const rests = deflated ? inflateRests(deflated, times.length) : null
+  const [form, restsText] = mark?.split(';') ?? []
+  const rests = restsText ? parseRests(restsText, times.length) : null
 
   const dates: (Date | null)[] = []
   for (let index = 0; index < times.length; index++) {
@@ -132,7 +132,7 @@ export function encodeDateColumn(column: Column): { times: Float64Array; mark: s
   }
 
   const form = forms.value ?? Mark.getForm(column) ?? changedForms.value
-  return { times, mark: form === undefined ? null : `${form};${hasRests ? deflateRests(rests) : ''}` }
+  return { times, mark: form === undefined ? null : `${form};${hasRests ? formatRests(rests) : ''}` }
 }
 
 /** Finds the form that holds all the times of a column: their finest unit, and UTC if their zones differ. */
@@ -152,17 +152,4 @@ class CommonForm {
     this.#zone = this.#zone === undefined || this.#zone === zone ? zone : 'UTC'
     this.#unitIndex = Math.max(this.#unitIndex, UNITS.indexOf(unit))
   }
-}
-
-function deflateRests(rests: Float64Array): string {
-  return deflateSync(rests, { level: 1 }).toString('base64')
-}
-
-function inflateRests(deflated: string, length: number): Float64Array {
-  const rests = new Float64Array(length)
-  // One chunk takes a third of the time of many small ones
-  const sizes = { maxOutputLength: rests.byteLength, chunkSize: rests.byteLength + constants.Z_MIN_CHUNK }
-  const bytes = inflateSync(Buffer.from(deflated, 'base64'), sizes)
-  new Uint8Array(rests.buffer).set(bytes)
-  return rests
 }

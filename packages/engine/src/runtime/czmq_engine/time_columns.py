@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 
 from .state import import_optional
-from .time_marks import MAX_MS_IN_NS, find_rests, format_column_mark, split_naive_times
+from .time_marks import MAX_MS_IN_NS, NS_PER_MS, NS_PER_UNIT, format_column_mark, get_unit
 from .times import (
     DAY_MS,
     MAX_LOCAL_MS,
@@ -14,6 +14,7 @@ from .times import (
     check_local_time,
     find_local_offsets,
     get_local_shift,
+    to_local_milliseconds,
     to_utc_milliseconds,
 )
 from .zones import LOCAL_ZONE, get_local_zone_name, get_zone_name
@@ -32,12 +33,12 @@ def get_time_type(zone: str) -> str:
 
 
 def encode_naive_times(values: Any, np: Any) -> tuple:
-    times, rests = split_naive_times(values, np)
-    return 'date', times, get_time_type(''), format_column_mark('', values, rests, np)
+    times, offsets = to_local_milliseconds(values, np)
+    return 'date', times, get_time_type(''), format_column_mark('', values, offsets, np)
 
 
 def encode_aware_times(utc: Any, offsets: Any, zone: str, np: Any) -> tuple:
-    mark = format_column_mark(zone, utc, find_rests(utc, offsets, np), np)
+    mark = format_column_mark(zone, utc, offsets, np)
     return 'date', to_utc_milliseconds(utc, np), get_time_type(zone), mark
 
 
@@ -61,13 +62,15 @@ def find_pandas_offsets(utc: Any, zone: Any, np: Any) -> Any:
 
     # The wall time must not leave the range of the unit or of Python, as it could at Timestamp.max
     limit = MAX_MS_IN_NS - DAY_MS
-    least, most = (-limit, limit) if utc.dtype.name == 'datetime64[ns]' else (MIN_LOCAL_MS, MAX_LOCAL_MS)
-    ms = np.nan_to_num(to_utc_milliseconds(utc, np)).clip(least, most).astype('i8')
+    size = NS_PER_UNIT[get_unit(utc, np)]
+    least, most = (-limit, limit) if size == 1 else (MIN_LOCAL_MS, MAX_LOCAL_MS)
+    counts = np.where(np.isnat(utc), 0, utc.view('i8')).clip(least * NS_PER_MS // size, most * NS_PER_MS // size)
+    times = counts.view(utc.dtype)
 
     if repr(zone) == LOCAL_ZONE:  # pandas would take 20 microseconds for each row
-        return find_local_offsets(ms, np)
-    index = sys.modules['pandas'].DatetimeIndex(ms.view('datetime64[ms]')).tz_localize('UTC')
-    return to_utc_milliseconds(index.tz_convert(zone).tz_localize(None).to_numpy(), np) - ms
+        return find_local_offsets(to_utc_milliseconds(times, np).astype('i8'), np)
+    walls = sys.modules['pandas'].DatetimeIndex(times, tz='UTC').tz_convert(zone).tz_localize(None)
+    return (walls.to_numpy(utc.dtype).view('i8') - counts) * size // NS_PER_MS
 
 
 def encode_polars_times(series: Any) -> tuple:

@@ -1,4 +1,4 @@
-"""Keeps what a Date cannot hold, so that a time returns unchanged. See message/time-marks.ts for the format."""
+"""Keeps what a Date cannot hold, so that a time returns unchanged. See message/time-marks.ts and time-rests.ts."""
 
 from __future__ import annotations
 
@@ -20,6 +20,7 @@ NS_PER_MS = 1_000_000
 NS_PER_UNIT = {'s': 1000 * NS_PER_MS, 'ms': NS_PER_MS, 'us': 1000, 'ns': 1}
 DEFAULT_UNIT = 'us'
 MAX_MS_IN_NS = 2**63 // NS_PER_MS  # the unit ns covers the years 1677 to 2262
+OWN_OFFSET = -(2**31)  # the offset of a Date that the program has made or changed
 
 
 def encode_time(value: datetime) -> dict:
@@ -43,7 +44,8 @@ def encode_time(value: datetime) -> dict:
 
 def encode_time_array(values: Any, np: Any) -> list:
     """Returns a flat list for an array of datetime64, with None for NaT."""
-    times, rests = split_naive_times(values, np)
+    times, offsets = to_local_milliseconds(values, np)
+    rests = (offsets * NS_PER_MS + find_fractions(values.reshape(-1), np)) / 1e9
     form = format_form('', get_unit(values, np))
     pairs = zip(times.tolist(), rests.tolist())
     return [tag_time(int(ms), form, rest) if ms == ms else None for ms, rest in pairs]
@@ -65,29 +67,32 @@ def get_unit(values: Any, np: Any) -> str:
     return unit if unit in NS_PER_UNIT else 'ns' if unit in ('ps', 'fs', 'as') else 's'
 
 
-def split_naive_times(values: Any, np: Any) -> tuple[Any, Any]:
-    """Returns the milliseconds and the rests of an array of datetime64, each with one dimension."""
-    times, offsets = to_local_milliseconds(values, np)
-    return times, find_rests(values.reshape(-1), offsets, np)
-
-
-def find_rests(values: Any, offsets: Any, np: Any) -> Any:
-    """Returns the rests for an array of datetime64 and its UTC offsets, which are in milliseconds."""
+def find_fractions(values: Any, np: Any) -> Any:
+    """Returns the nanoseconds below a millisecond for an array of datetime64."""
     unit = get_unit(values, np)
     size = NS_PER_UNIT[unit]
-    rests = offsets * float(NS_PER_MS)
-    if size < NS_PER_MS:
-        rests += values.astype(f'datetime64[{unit}]', copy=False).view('i8') % (NS_PER_MS // size) * size
-    rests[np.isnat(values)] = 0
-    return rests / 1e9
+    if size >= NS_PER_MS:
+        return np.zeros(len(values), '<u4')
+    counts, per_ms = values.astype(f'datetime64[{unit}]', copy=False).view('i8'), NS_PER_MS // size
+    # numpy divides several times as fast as it finds a remainder
+    fractions = (counts - counts // per_ms * per_ms).astype('<u4') * size
+    fractions[np.isnat(values)] = 0
+    return fractions
 
 
-def format_column_mark(zone: str, values: Any, rests: Any, np: Any) -> str:
+def format_column_mark(zone: str, values: Any, offsets: Any, np: Any) -> str:
+    """Takes an array of datetime64, and its UTC offsets in milliseconds."""
     import zlib
     from base64 import b64encode
 
-    deflated = b64encode(zlib.compress(rests.astype('<f8', copy=False), 1)).decode() if rests.any() else ''
-    return f'{zone}|{get_unit(values, np)};{deflated}'
+    nanoseconds = find_fractions(values, np)
+    microseconds = nanoseconds // 1000
+    fractions = microseconds.astype('<u2') if (microseconds * 1000 == nanoseconds).all() else nanoseconds
+
+    offsets_text = b64encode(zlib.compress(offsets.astype('<i4'), 1)).decode() if offsets.any() else ''
+    fractions_text = b64encode(fractions).decode() if fractions.any() else ''
+    rests = f'{offsets_text},{fractions_text}' if offsets_text or fractions_text else ''
+    return f'{zone}|{get_unit(values, np)};{rests}'
 
 
 def restore_time(ms: int, form: str, rest: float) -> datetime:
@@ -108,20 +113,15 @@ def restore_time(ms: int, form: str, rest: float) -> datetime:
 
 
 def restore_column(data: Any, mark: str, pd: Any, np: Any) -> Any:
-    form, deflated = mark.split(';')
+    form, rests = mark.split(';')
     zone, unit = form.split('|')
+    offsets, _, fractions = rests.partition(',')
     missing = np.isnan(data)
     ms = np.where(missing, 0, data).astype('i8')
-    nanoseconds = np.zeros(1, 'i8')
+    if offsets and not zone:
+        ms += parse_offsets(offsets, ms, np)
 
-    if deflated:
-        rests = inflate_rests(deflated, np)
-        # In a naive column, the program's own Dates become local times
-        own = np.isnan(rests)
-        rests[own] = 0 if zone else find_local_offsets(ms[own], np) / 1000
-        offsets, nanoseconds = divmod(np.rint(rests * 1e9).astype('i8'), NS_PER_MS)
-        ms += 0 if zone else offsets
-
+    nanoseconds = parse_fractions(fractions, len(ms), np)
     unit = choose_unit(unit, ms, nanoseconds)
     size = NS_PER_UNIT[unit]
     counts = ms // 1000 if unit == 's' else ms * (NS_PER_MS // size) + nanoseconds // size
@@ -131,16 +131,30 @@ def restore_column(data: Any, mark: str, pd: Any, np: Any) -> Any:
     return (index.tz_localize('UTC').tz_convert(zone) if zone else index).array
 
 
-def inflate_rests(deflated: str, np: Any) -> Any:
+def parse_offsets(text: str, ms: Any, np: Any) -> Any:
+    """Returns the offsets of a naive column, in which the program's own Dates become local times."""
     import zlib
     from base64 import b64decode
 
-    return np.frombuffer(zlib.decompress(b64decode(deflated)), '<f8').copy()
+    offsets = np.frombuffer(zlib.decompress(b64decode(text)), '<i4').copy()
+    own = offsets == OWN_OFFSET
+    offsets[own] = find_local_offsets(ms[own], np)
+    return offsets
+
+
+def parse_fractions(text: str, length: int, np: Any) -> Any:
+    """Returns nanoseconds. The size of the text shows whether it has microseconds."""
+    from base64 import b64decode
+
+    if not text:
+        return np.zeros(1, 'i4')
+    data = b64decode(text)
+    return np.frombuffer(data, '<i4') if len(data) == 4 * length else np.frombuffer(data, '<u2').astype('i4') * 1000
 
 
 def choose_unit(unit: str, ms: Any, nanoseconds: Any) -> str:
     """Returns the column's unit, or another if the program's own Dates do not fit it."""
-    if (nanoseconds % 1000).any():  # before pandas 2, a Timestamp does not report its unit
+    if (nanoseconds // 1000 * 1000 != nanoseconds).any():  # before pandas 2, a Timestamp does not report its unit
         unit = 'ns'
     if unit == 's' and (ms % 1000).any():
         return 'ms'

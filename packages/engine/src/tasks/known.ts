@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../shared/src/bounded-map.ts'
 import type { Definition, Use } from '../message/definition.ts'
 import { encode, NamedArguments } from '../message/encode.ts'
 import { copyFrames } from '../message/snapshot.ts'
@@ -41,7 +42,7 @@ export interface Binding {
 const MAX_CACHED_FUNCTIONS = 10_000
 
 const cacheByTask = new WeakMap<object, RegisteredFunction>()
-const cacheBySource = new Map<string, RegisteredFunction>()
+const cacheBySource = new BoundedMap<string, RegisteredFunction>(MAX_CACHED_FUNCTIONS)
 let lastId = 0
 
 export function findRegistered(task: object): RegisteredFunction | undefined {
@@ -58,21 +59,22 @@ export interface Registration {
   define(): Definition
 }
 
-/** Registers a function and assigns it an id. */
-export function register(task: object, { name, language, source, define }: Registration): RegisteredFunction {
-  const key = `${language} ${name} ${source}`
-  const entry = cacheBySource.get(key) ?? {
+/** Registers a task's function, so that `findRegistered` finds it. */
+export function register(task: object, registration: Registration): RegisteredFunction {
+  const entry = registerSource(registration)
+  cacheByTask.set(task, entry)
+  return entry
+}
+
+/** Assigns a function an id, unless its source has one. */
+export function registerSource({ name, language, source, define }: Registration): RegisteredFunction {
+  return cacheBySource.getOrInsertComputed(`${language} ${name} ${source}`, () => ({
     id: ++lastId,
     name,
     language,
     definition: define(),
     averageMs: null,
-  }
-  cacheByTask.set(task, entry)
-  cacheBySource.set(key, entry)
-  const [oldest = ''] = cacheBySource.keys()
-  if (cacheBySource.size > MAX_CACHED_FUNCTIONS) cacheBySource.delete(oldest)
-  return entry
+  }))
 }
 
 /**

@@ -18,8 +18,8 @@ export function computeFingerprint(task: Uint8Array): number {
   return hashItem([mayHaveMarks ? remove(body, MARKS) : body, ...frames])
 }
 
-/** Returns the fingerprints that workers of 0.3.12 compute with the marks, and that tasks without column types had. */
-function computeLegacyFingerprints(task: Uint8Array): number[] {
+/** Returns the other fingerprints that a stored result may have: with the marks, or without the column types. */
+function computeOtherFingerprints(task: Uint8Array): number[] {
   const [body = Buffer.alloc(0), ...frames] = readMessage(task).frames
   return [body, remove(remove(body, MARKS), COLUMN_TYPES)].map((each) => hashItem([each, ...frames]))
 }
@@ -42,7 +42,7 @@ export function isSameItem(task: Uint8Array, fingerprint: number): boolean {
   return (
     fingerprint === 0 ||
     fingerprint === computeFingerprint(task) ||
-    computeLegacyFingerprints(task).includes(fingerprint)
+    computeOtherFingerprints(task).includes(fingerprint)
   )
 }
 

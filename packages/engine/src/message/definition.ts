@@ -21,8 +21,6 @@ export type Use = 'map' | 'starmap' | 'setup' | 'stream'
 export type DefineBody = Definition & {
   use?: Use
   /** The function's name, for the host's metrics. */
-  name?: string
+  name: string
   args?: unknown[]
-  /** Whether the engine sends LOADED when it has loaded the function. */
-  announce?: boolean
 }

@@ -42,8 +42,6 @@ export class Processes<Engine> {
   current: Process<Engine>
   /** The retired processes, keyed by the link's number. */
   readonly retired = new Map<number, Process<Engine>>()
-  /** Whether the current process is a successor that has not sent READY yet. */
-  isStarting = false
   readonly #link: Link
   readonly #settings: ProcessSettings<Engine>
 
@@ -150,7 +148,6 @@ export class Processes<Engine> {
     const { number, jobs } = this.current
     this.retired.set(number, this.current)
     this.current = this.#createProcess(successor)
-    this.isStarting = true
     // Start the timeouts of the retired process's jobs now. If a job's function is still loading, its
     // timeout normally starts when LOADED arrives, but LOADED is tracked only for the current process
     jobs.startTimers()

@@ -48,8 +48,7 @@ class Functions:
             function = apply_use(function, about['use'], about['args'])
         if number in self.definitions:
             self.ready[number] = function
-        if about.get('announce'):
-            engine.send(LOADED, engine.running(), 'null')
+        engine.send(LOADED, engine.running(), 'null')
         return function
 
     def find(self, about: dict[str, Any]) -> Any:

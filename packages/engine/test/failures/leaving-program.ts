@@ -1,9 +1,9 @@
 // Prints the pids of its engines, and then exits in a given way, possibly while they are busy. Usage: node
-// leaving.ts HOW LANGUAGE…
+// leaving-program.ts HOW LANGUAGE…
 
 import { once } from 'node:events'
 import { Engines } from '../../src/index.ts'
-import { TASKS, type Tasks } from '../failures/tasks.ts'
+import { TASKS, type Tasks } from './tasks.ts'
 
 const [how = '', ...languages] = process.argv.slice(2) as [string, ...('node' | 'python')[]]
 const started = await Promise.all(

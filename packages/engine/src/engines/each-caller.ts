@@ -1,0 +1,92 @@
+// Makes the same call on several engines, and collects one outcome per engine. Records changes for absent engines.
+
+import type { TaskOptions } from '../schedule/options.ts'
+import type { Restoration } from '../schedule/restoration.ts'
+import type { Calls } from './calls.ts'
+import type { Change } from './changes.ts'
+import { Engine } from './engine.ts'
+import type { Settled } from './results.ts'
+
+type Method = (...args: never[]) => Promise<unknown>
+export type Outcomes<T> = Promise<Settled<T>[]>
+
+/** The recipients of a call. */
+export interface Recipients {
+  listEngines(): readonly Engine[]
+  /** Lists the records of the engines that are down, and of those that further hosts will bring. */
+  listAbsent(): readonly Restoration[]
+}
+
+export class EachCaller {
+  readonly #recipients: Recipients
+  readonly #options: TaskOptions
+  readonly #isParallel: boolean
+
+  constructor(recipients: Recipients, options: TaskOptions, isParallel: boolean) {
+    this.#recipients = recipients
+    this.#options = options
+    this.#isParallel = isParallel
+  }
+
+  call(name: keyof Calls, args: never[]): Outcomes<unknown> {
+    return this.#callAll((engine) => (engine[name] as Method)(...args))
+  }
+
+  reset(name: 'clear' | 'restart'): Outcomes<unknown> {
+    for (const restoration of this.#recipients.listAbsent()) {
+      if (name === 'clear') restoration.forgetVariables()
+      else restoration.forgetAll()
+    }
+    return this.call(name, [])
+  }
+
+  async change(describe: () => Change | Promise<Change>): Outcomes<unknown> {
+    try {
+      // Do not wait unless necessary, because `set` must precede the program's later tasks
+      const change = describe()
+      return await this.#changeAll(change instanceof Promise ? await change : change)
+    } catch (error) {
+      return this.#callAll(() => Promise.reject(error))
+    }
+  }
+
+  async #changeAll(change: Change): Outcomes<unknown> {
+    // Record it at once, because an absent engine may arrive before the others have replied
+    const missed = this.#recipients
+      .listAbsent()
+      .flatMap((restoration) => change.listRepeated(restoration.names).map((call) => ({ restoration, call })))
+    for (const { restoration, call } of missed) restoration.propose(call)
+
+    const outcomes = await this.#callAll((engine) => Engine.change(engine, change))
+
+    // A call that has failed everywhere would also keep the absent engines from starting
+    const hasFailed = outcomes.length > 0 && outcomes.every(({ status }) => status === 'rejected')
+    for (const { restoration, call } of missed) {
+      if (hasFailed) restoration.forget(call)
+      else restoration.confirm(call)
+    }
+    return outcomes
+  }
+
+  async #callAll(call: (engine: Engine) => Promise<unknown>): Outcomes<unknown> {
+    const engines = this.#recipients.listEngines()
+    const run = (engine: Engine, index: number) =>
+      captureOutcome(engine, index, () => call(engine.with(this.#options)))
+    if (this.#isParallel) return Promise.all(engines.map(run))
+    const outcomes: Settled<unknown>[] = []
+    for (const [index, engine] of engines.entries()) outcomes.push(await run(engine, index))
+    return outcomes
+  }
+}
+
+async function captureOutcome(
+  engine: Engine,
+  index: number,
+  call: () => Promise<unknown>,
+): Promise<Settled<unknown>> {
+  try {
+    return { status: 'fulfilled', engine, index, value: await call() }
+  } catch (reason) {
+    return { status: 'rejected', engine, index, reason }
+  }
+}

@@ -10,8 +10,8 @@ export interface Work {
   close(): unknown
 }
 
-/** The system's Python, which has the distribution's packages. */
-export const PYTHON = '/usr/bin/python3'
+/** The Python for all contestants. The default is the system's, which has the distribution's packages. */
+export const PYTHON: string = process.env.CZMQ_JOBLIB_PYTHON ?? '/usr/bin/python3'
 
 /** The task of most rows. */
 export const twice = (value: number): number => value * 2

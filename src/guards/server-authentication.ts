@@ -1,6 +1,6 @@
 import { invalidValue } from '../common/errors.ts'
 import { ZAP_DOMAIN, ZAP_ENFORCE_DOMAIN } from '../raw/generated/constants.ts'
-import { readBytes, readInteger } from '../raw/io/socket-option-access.ts'
+import { readInteger, readText } from '../raw/io/socket-option-access.ts'
 import { isServer } from '../raw/records/zap-servers.ts'
 import type { Pointer } from '../raw/types.ts'
 
@@ -12,8 +12,7 @@ import type { Pointer } from '../raw/types.ts'
  */
 export function refuseServerWithoutDomain(socket: Pointer): void {
   if (readInteger(socket, ZAP_ENFORCE_DOMAIN) !== 1 || !isServer(socket)) return
-  const domain = readBytes(socket, ZAP_DOMAIN)
-  if (domain && domain.length > 1) return
+  if (readText(socket, ZAP_DOMAIN) !== '') return
   throw invalidValue(
     'zapDomain',
     'must be set because zapEnforceDomain is set. Without a domain, libzmq would skip the authenticator',

@@ -9,7 +9,7 @@ import {
   ZAP_DOMAIN,
   ZAP_ENFORCE_DOMAIN,
 } from '../generated/constants.ts'
-import { readBytes, readInteger } from '../io/socket-option-access.ts'
+import { readInteger, readText } from '../io/socket-option-access.ts'
 import type { Pointer } from '../types.ts'
 import { SocketField } from './socket-record.ts'
 
@@ -61,9 +61,7 @@ export function zapServerOf(socket: Pointer): ZapServer | null {
 /** Returns the mechanism and domain of any socket. */
 export function readZapOptions(socket: Pointer): ZapServer {
   const mechanism = MECHANISMS[readInteger(socket, MECHANISM) ?? 0]?.name ?? 'NULL'
-  const bytes = readBytes(socket, ZAP_DOMAIN)
-  const domain = bytes?.toString('utf8', 0, bytes.length - 1) ?? ''
-  return { mechanism, domain }
+  return { mechanism, domain: readText(socket, ZAP_DOMAIN) }
 }
 
 /** Returns a string that identifies a server. */

@@ -20,7 +20,11 @@ const watchedCores = new WeakSet<Core>()
 
 /** Whether any channel for connections has a subscriber. */
 export function hasPeerSubscribers(): boolean {
-  return Object.values(CHANNEL_OF_EVENT).some((each) => channels[each].hasSubscribers)
+  return (
+    channels.accept.hasSubscribers ||
+    channels.connected.hasSubscribers ||
+    channels.disconnected.hasSubscribers
+  )
 }
 
 /** Publishes a socket's event, if it is about a connection. */

@@ -1,11 +1,8 @@
 // Like the other files here, this runs in a project that has installed the tarballs: see scripts/test/windows/installed.mjs.
 
 import assert from 'node:assert/strict'
-import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
-import { get } from 'node:http'
 import { join } from 'node:path'
-import { text } from 'node:stream/consumers'
 import { Context, Daemon, JournalStore, Nameserver } from '@czmq/remote'
 import { HttpGateway } from '@czmq/remote/http'
 import { Certificate } from 'czmq'
@@ -46,9 +43,8 @@ describe('the installed @czmq/remote', () => {
     await using names = await Nameserver.start({ address })
     await using context = new Context({ nameserver: names.address })
     await using gateway = await HttpGateway.start({ context })
-    // In Wine, Node 22's `fetch` cannot connect to any server
-    const [response] = await once(get(gateway.url), 'response')
-    assert.match(await text(response), /Copy as curl/)
+    const response = await fetch(gateway.url)
+    assert.match(await response.text(), /Copy as curl/)
   })
 
   it('stores names in a journal, which it locks and compacts', async () => {

@@ -5,6 +5,7 @@
 // build/screenshots.
 
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join, normalize } from 'node:path'
@@ -79,7 +80,7 @@ async function serve() {
       .setHeader('content-type', CONTENT_TYPES[extension] ?? 'application/octet-stream')
       .end(readFileSync(path))
   })
-  await new Promise((resolve) => server.listen(0, '127.0.0.1', () => resolve(null)))
+  await once(server.listen(0, '127.0.0.1'), 'listening')
   const { port } = /** @type {import('node:net').AddressInfo} */ (server.address())
   return { url: `http://127.0.0.1:${port}/`, close: () => server.close() }
 }

@@ -6,19 +6,13 @@ import { emitMethod, toPascalCase } from './typescript-types.ts'
 /** Returns the contents of `src/raw/generated`, by file name. */
 export function emit(headers: Headers, notes: Record<string, Note>): Map<string, string> {
   const files = new Map<string, string>()
-  const byClass = groupByClass(headers.prototypes)
+  const byClass = Map.groupBy(headers.prototypes, (prototype) => prototype.class)
   for (const [name, prototypes] of byClass)
     files.set(`${toFileName(name)}.ts`, emitClassFile(name, prototypes, notes))
   files.set('callbacks.ts', emitCallbacksFile(headers))
   files.set('constants.ts', emitConstantsFile(headers))
   files.set('index.ts', emitIndexFile([...byClass.keys()]))
   return files
-}
-
-function groupByClass(prototypes: Prototype[]): Map<string, Prototype[]> {
-  const groups = new Map<string, Prototype[]>()
-  for (const each of prototypes) groups.set(each.class, [...(groups.get(each.class) ?? []), each])
-  return groups
 }
 
 const BANNER =

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { compilerVariables } from '../../setup/library.mjs'
@@ -62,24 +62,21 @@ const NON_FUNCTION_PATTERN = /\b(typedef|static|inline|__extension__)\b|[{}=]/
  * the installed headers.
  */
 export function readHeaders(include?: string): Headers {
-  const folder = mkdtempSync(join(tmpdir(), 'czmq-headers-'))
-  try {
-    for (const name of DRAFT_ONLY_HEADERS) writeFileSync(join(folder, `${name}.h`), '')
-    const flags = include === undefined ? [] : [`-I${include}`]
-    const stable = splitDeclarations(preprocess(folder, flags))
-    const all = splitDeclarations(preprocess(folder, [...flags, ...DRAFT_FLAGS]))
-    const stableNames = new Set(stable.flatMap((text) => parsePrototype(text, false)?.name ?? []))
-    const prototypes = all.flatMap((text) => {
-      const prototype = parsePrototype(text, true)
-      return prototype ? [{ ...prototype, draft: !stableNames.has(prototype.name) }] : []
-    })
-    return {
-      prototypes: removeDuplicates(prototypes),
-      callbacks: parseCallbackTypes(all),
-      constants: readConstants(folder, flags),
-    }
-  } finally {
-    rmSync(folder, { recursive: true })
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'czmq-headers-'))
+  const folder = temporary.path
+  for (const name of DRAFT_ONLY_HEADERS) writeFileSync(join(folder, `${name}.h`), '')
+  const flags = include === undefined ? [] : [`-I${include}`]
+  const stable = splitDeclarations(preprocess(folder, flags))
+  const all = splitDeclarations(preprocess(folder, [...flags, ...DRAFT_FLAGS]))
+  const stableNames = new Set(stable.flatMap((text) => parsePrototype(text, false)?.name ?? []))
+  const prototypes = all.flatMap((text) => {
+    const prototype = parsePrototype(text, true)
+    return prototype ? [{ ...prototype, draft: !stableNames.has(prototype.name) }] : []
+  })
+  return {
+    prototypes: removeDuplicates(prototypes),
+    callbacks: parseCallbackTypes(all),
+    constants: readConstants(folder, flags),
   }
 }
 

@@ -2,7 +2,7 @@
 // `upstream` marks the release. A commit's message is its patch's text, and ends with `Patch: NAME`.
 
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempDisposableSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { run, SetupError } from '../../setup/machine.mjs'
 import { applyPatch, PATCH_FOLDER, readPatches } from '../patches.mjs'
@@ -109,13 +109,10 @@ function patchesOf({ machine, source }) {
  */
 function withReleases(machine, use) {
   mkdirSync(join(machine.project, FORK_FOLDER), { recursive: true })
-  const folder = mkdtempSync(join(machine.project, FORK_FOLDER, 'releases-'))
-  try {
-    unpackArchives(machine, folder)
-    use(folder)
-  } finally {
-    rmSync(folder, { recursive: true })
-  }
+  using temporary = mkdtempDisposableSync(join(machine.project, FORK_FOLDER, 'releases-'))
+  const folder = temporary.path
+  unpackArchives(machine, folder)
+  use(folder)
 }
 
 /** @param {Fork} fork */

@@ -1,7 +1,7 @@
 // Tests published packages that depend on zeromq.js, with czmq installed in its place. The project is
 // test/package/dependents.
 
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { run, SetupError } from '../../setup/machine.mjs'
@@ -29,26 +29,23 @@ const PRINT_ZEROMQ_NAMES = `fs.readdirSync('node_modules', { recursive: true })
  * @returns {Generator<string | { skipped: string, need: string }>} a report line for each check
  */
 export function* testDependents(machine, runNode, packed) {
-  const folder = mkdtempSync(join(tmpdir(), 'czmq-dependents-'))
-  try {
-    cpSync(join(machine.project, 'test/package/dependents'), folder, { recursive: true })
-    replaceZeromq(join(folder, 'package.json'), packed)
-    runNode(folder, [findNpmScript(machine), 'install', ...NPM_OPTIONS])
-    yield expectOutput('zeromq is czmq', runNode(folder, ['-p', PRINT_ZEROMQ_NAMES]), /^czmq\n$/)
-    yield expectOutput('zerorpc', runNode(folder, ['zerorpc.cjs']), /^hello Ada 1 2 3$/m)
-    if (!run(machine, DEBIAN_PYTHON, ['-c', 'import jupyter_client']).ok) {
-      yield { skipped: 'tslab as a kernel of Jupyter', need: 'python3-jupyter-client' }
-      return
-    }
-    // The system's libzmq cannot be hidden here, because Jupyter needs it. Instead, a cell prints which
-    // library the kernel loaded
-    const command = [DEBIAN_PYTHON, join(folder, 'notebook.py'), process.execPath]
-    const notebook = run(machine, 'unshare', [...OWN_NETWORK, ...command])
-    const output = notebook.ok ? notebook.output : notebook.problem
-    yield expectOutput('tslab as a kernel of Jupyter', output, /^42 with the package\nheartbeat True$/m)
-  } finally {
-    rmSync(folder, { recursive: true })
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'czmq-dependents-'))
+  const folder = temporary.path
+  cpSync(join(machine.project, 'test/package/dependents'), folder, { recursive: true })
+  replaceZeromq(join(folder, 'package.json'), packed)
+  runNode(folder, [findNpmScript(machine), 'install', ...NPM_OPTIONS])
+  yield expectOutput('zeromq is czmq', runNode(folder, ['-p', PRINT_ZEROMQ_NAMES]), /^czmq\n$/)
+  yield expectOutput('zerorpc', runNode(folder, ['zerorpc.cjs']), /^hello Ada 1 2 3$/m)
+  if (!run(machine, DEBIAN_PYTHON, ['-c', 'import jupyter_client']).ok) {
+    yield { skipped: 'tslab as a kernel of Jupyter', need: 'python3-jupyter-client' }
+    return
   }
+  // The system's libzmq cannot be hidden here, because Jupyter needs it. Instead, a cell prints which
+  // library the kernel loaded
+  const command = [DEBIAN_PYTHON, join(folder, 'notebook.py'), process.execPath]
+  const notebook = run(machine, 'unshare', [...OWN_NETWORK, ...command])
+  const output = notebook.ok ? notebook.output : notebook.problem
+  yield expectOutput('tslab as a kernel of Jupyter', output, /^42 with the package\nheartbeat True$/m)
 }
 
 /**

@@ -1,6 +1,6 @@
 // Installs the last commit from a git URL, with the compilers of this machine but without its libczmq.
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -21,24 +21,16 @@ export function testGitInstallation(machine) {
   const env = { XDG_CACHE_HOME: dirname(dirname(cacheFolder(machine, 'libraries'))) }
   const withTools = createIsolatedRunner(machine, [process.execPath], splitPathList(machine.env.PATH), env)
   const withoutTools = createIsolatedRunner(machine, [process.execPath])
-  const folder = mkdtempSync(join(tmpdir(), 'czmq-from-git-'))
-  try {
-    writeFileSync(join(folder, 'package.json'), '{}')
-    const options = ['--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline', '--allow-git=root']
-    withTools(folder, [
-      findNpmScript(machine),
-      'install',
-      ...options,
-      `git+${pathToFileURL(machine.project)}`,
-    ])
-    testFirstProgram(withoutTools, folder)
-    const files = withoutTools(folder, ['-p', PRINT_LOADED_PATHS]).split('\n', 2)
-    if (!files.every((file) => file.includes('/node_modules/czmq/native/prebuilds/')))
-      throw new SetupError(
-        `the installation from git loaded an unexpected library or addon: ${files.join(', ')}`,
-      )
-    return 'installed from a git URL without libczmq: fine'
-  } finally {
-    rmSync(folder, { recursive: true })
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'czmq-from-git-'))
+  const folder = temporary.path
+  writeFileSync(join(folder, 'package.json'), '{}')
+  const options = ['--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline', '--allow-git=root']
+  withTools(folder, [findNpmScript(machine), 'install', ...options, `git+${pathToFileURL(machine.project)}`])
+  testFirstProgram(withoutTools, folder)
+  const files = withoutTools(folder, ['-p', PRINT_LOADED_PATHS]).split('\n', 2)
+  if (!files.every((file) => file.includes('/node_modules/czmq/native/prebuilds/')))
+    throw new SetupError(
+      `the installation from git loaded an unexpected library or addon: ${files.join(', ')}`,
+    )
+  return 'installed from a git URL without libczmq: fine'
 }

@@ -5,10 +5,9 @@ import {
   cpSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
+  mkdtempDisposableSync,
   readdirSync,
   readFileSync,
-  rmSync,
   symlinkSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -36,7 +35,8 @@ const EXPECTED_OUTPUTS = ['hello over TCP', 'hello with CURVE']
 export function* testProjects(machine, packed, installed, wanted) {
   const sources = join(machine.project, 'test/package/packed')
   const tools = provideTools(machine)
-  const folder = mkdtempSync(join(tmpdir(), 'czmq-projects-'))
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'czmq-projects-'))
+  const folder = temporary.path
   // The projects' scripts run npm, which is not in /usr/bin if Node was installed elsewhere
   const npmFolder = dirname(String(findProgram(machine, 'npm')))
   const runNode = createIsolatedRunner(
@@ -44,26 +44,22 @@ export function* testProjects(machine, packed, installed, wanted) {
     [tools.node],
     [join(tools.modules, '.bin'), npmFolder, '/usr/bin', '/bin'],
   )
-  try {
-    // Put the tools one folder above the packages, so that a tool's dependency cannot shadow a package's
-    // dependency
-    symlinkSync(tools.modules, join(folder, 'node_modules'))
-    copyTarballs(packed, join(folder, 'tarballs'))
-    cpSync(sources, join(folder, 'packed'), { recursive: true })
-    copyModules(machine, installed, join(folder, 'packed'))
-    for (const name of selectProjects(sources, wanted)) {
-      const start = performance.now()
-      const output = runNode(prepareProjectFolder(folder, name), [
-        findNpmScript(machine),
-        'test',
-        '--no-update-notifier',
-      ])
-      if (!EXPECTED_OUTPUTS.every((each) => output.includes(each)))
-        throw new SetupError(`${name} does not print "${EXPECTED_OUTPUTS.join('" and "')}":\n${output}`)
-      yield `project ${name}: fine (${Math.round((performance.now() - start) / 1000)} s)`
-    }
-  } finally {
-    rmSync(folder, { recursive: true })
+  // Put the tools one folder above the packages, so that a tool's dependency cannot shadow a package's
+  // dependency
+  symlinkSync(tools.modules, join(folder, 'node_modules'))
+  copyTarballs(packed, join(folder, 'tarballs'))
+  cpSync(sources, join(folder, 'packed'), { recursive: true })
+  copyModules(machine, installed, join(folder, 'packed'))
+  for (const name of selectProjects(sources, wanted)) {
+    const start = performance.now()
+    const output = runNode(prepareProjectFolder(folder, name), [
+      findNpmScript(machine),
+      'test',
+      '--no-update-notifier',
+    ])
+    if (!EXPECTED_OUTPUTS.every((each) => output.includes(each)))
+      throw new SetupError(`${name} does not print "${EXPECTED_OUTPUTS.join('" and "')}":\n${output}`)
+    yield `project ${name}: fine (${Math.round((performance.now() - start) / 1000)} s)`
   }
 }
 

@@ -1,7 +1,7 @@
 // Tests the packed @czmq/remote with NestJS, OpenAPI tools and OpenTelemetry. The project is
 // test/package/remote-tools.
 
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { run, SetupError } from '../../setup/machine.mjs'
@@ -21,24 +21,21 @@ const programs = ['nestjs/dist/main.js', 'openapi/service.js', 'opentelemetry.js
  * @returns {Generator<string>} a report line for each check
  */
 export function* testRemoteTools(machine, runNode, packed) {
-  const folder = mkdtempSync(join(tmpdir(), 'czmq-remote-tools-'))
-  try {
-    cpSync(join(machine.project, 'test/package/remote-tools'), folder, { recursive: true })
-    const manifest = join(folder, 'package.json')
-    const natives = packed.filter(isNative).map(({ name, file }) => [name, `file:${file}`])
-    const overrides = Object.fromEntries(natives)
-    writeFileSync(manifest, JSON.stringify({ ...JSON.parse(readFileSync(manifest, 'utf8')), overrides }))
-    const files = packed.filter(({ name }) => ['czmq', '@czmq/remote'].includes(name)).map(({ file }) => file)
-    runNode(folder, [findNpmScript(machine), 'install', ...NPM_OPTIONS, ...files])
-    runNode(folder, ['node_modules/typescript/bin/tsc', '-p', 'nestjs'])
-    for (const program of programs) {
-      // Each program prints a line after its last assertion
-      const output = runNode(folder, [program]).trim()
-      if (output === '') throw new SetupError(`${program} exited before its last assertion`)
-      yield `${output}: fine`
-    }
-  } finally {
-    rmSync(folder, { recursive: true })
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'czmq-remote-tools-'))
+  const folder = temporary.path
+  cpSync(join(machine.project, 'test/package/remote-tools'), folder, { recursive: true })
+  const manifest = join(folder, 'package.json')
+  const natives = packed.filter(isNative).map(({ name, file }) => [name, `file:${file}`])
+  const overrides = Object.fromEntries(natives)
+  writeFileSync(manifest, JSON.stringify({ ...JSON.parse(readFileSync(manifest, 'utf8')), overrides }))
+  const files = packed.filter(({ name }) => ['czmq', '@czmq/remote'].includes(name)).map(({ file }) => file)
+  runNode(folder, [findNpmScript(machine), 'install', ...NPM_OPTIONS, ...files])
+  runNode(folder, ['node_modules/typescript/bin/tsc', '-p', 'nestjs'])
+  for (const program of programs) {
+    // Each program prints a line after its last assertion
+    const output = runNode(folder, [program]).trim()
+    if (output === '') throw new SetupError(`${program} exited before its last assertion`)
+    yield `${output}: fine`
   }
 }
 

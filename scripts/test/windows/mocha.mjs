@@ -1,6 +1,6 @@
 // Runs test files with mocha in Node for Windows, and returns the results.
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { readMochaConfig } from '../files.mjs'
@@ -50,7 +50,8 @@ export function runGroup(task, { title, files }) {
  * @returns {Promise<Result>}
  */
 export async function runMocha({ wine, node, only, deadline = TIMEOUTS_MS.brief }, args, env) {
-  const folder = mkdtempSync(join(tmpdir(), 'czmq-windows-'))
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'czmq-windows-'))
+  const folder = temporary.path
   const reportFile = join(folder, 'report.jsonl')
   // The pattern is too long for a command line, so it is passed in a file
   const config = join(folder, 'mocha.json')
@@ -60,22 +61,18 @@ export async function runMocha({ wine, node, only, deadline = TIMEOUTS_MS.brief 
     config,
     JSON.stringify({ timeout, reporter: 'scripts/test/reporter.cjs', grep: `/${buildTitlePattern(only)}/` }),
   )
-  try {
-    const { status, signal, late, output } = await wine.run(
-      node,
-      ['--expose-gc', 'node_modules/mocha/bin/mocha.js', `--config=${toWindowsPath(config)}`, ...args],
-      {
-        log: join(folder, 'output.txt'),
-        deadline,
-        env: { ...env, CZMQ_TEST_REPORT: toWindowsPath(reportFile) },
-      },
-    )
-    process.stdout.write(output)
-    const ending = { status, signal, ...(late && { killedAfter: deadline }) }
-    return requireTests(evaluateRun(ending, followReport(reportFile)()))
-  } finally {
-    rmSync(folder, { recursive: true, force: true })
-  }
+  const { status, signal, late, output } = await wine.run(
+    node,
+    ['--expose-gc', 'node_modules/mocha/bin/mocha.js', `--config=${toWindowsPath(config)}`, ...args],
+    {
+      log: join(folder, 'output.txt'),
+      deadline,
+      env: { ...env, CZMQ_TEST_REPORT: toWindowsPath(reportFile) },
+    },
+  )
+  process.stdout.write(output)
+  const ending = { status, signal, ...(late && { killedAfter: deadline }) }
+  return requireTests(evaluateRun(ending, followReport(reportFile)()))
 }
 
 /**

@@ -10,19 +10,19 @@ import { itConcurrently } from '../helpers/together.ts'
 const DRAINS_AT_LEAVE = "tasks.events.on('peer:leave', () => tasks.drain())"
 
 function run(code: string): Promise<Outcome> {
-  return runCode(`import { curveClient, Dealer, Pair, Pull, Push } from '$src/index.ts'\n${code}`, {
+  return runCode(`import { Context, curveClient, Dealer, Pair, Pull, Push } from '$src/index.ts'\n${code}`, {
     deadline: 220_000,
   })
 }
 
 /** Gives a task to a CURVE worker, and then ends the ventilator or revokes the worker's key. */
-async function runWorker(drain: string, ending: 'end' | 'revoke'): Promise<Outcome> {
+async function runWorker(drain: string, ending: 'end' | 'revoke', options = '{}'): Promise<Outcome> {
   const [certificate, path] = [Certificate.generate(), join(temporaryFolder(), 'worker')]
   await Certificate.generate().save(path)
   using context = new Context()
   using tasks = new Push({ context, linger: 0 })
   curveServer(tasks, { certificate, allow: path })
-  const outcome = run(`const tasks = new Pull()
+  const outcome = run(`const tasks = new Pull(${options})
     curveClient(tasks, { serverKey: ${JSON.stringify(certificate.publicKey)}, certificate: ${JSON.stringify(path)} })
     tasks.connect('${await tasks.bind('tcp://127.0.0.1:*')}')
     ${drain}
@@ -46,6 +46,17 @@ describePatched('the end of a pipeline', function () {
     'fails a worker whose key is revoked, if it drains at peer:leave': () => assertRevoked(DRAINS_AT_LEAVE),
     'fails such a worker without events, too': () =>
       assertRevoked('tasks.waitForPeers(1).then(() => tasks.drain())'),
+    'fails such a worker if it iterates its events, too': () =>
+      assertRevoked(`void (async () => {
+        for await (const { type } of tasks.events) if (type === 'disconnect') tasks.drain()
+      })()`),
+
+    'lets a CURVE worker drain if its context has no socket left': async () => {
+      const drain = 'tasks.receive().then(([task]) => (console.log(String(task)), tasks.drain()))'
+      const options = '{ context: new Context({ maxSockets: 1 }) }'
+      const { code, stdout, stderr } = await runWorker(drain, 'end', options)
+      assert.deepEqual([code, stdout, stderr], [0, 'task\n', ''])
+    },
 
     'lets a CURVE worker exit in silence after its ventilator': async () => {
       const { code, stdout, stderr } = await runWorker(DRAINS_AT_LEAVE, 'end')

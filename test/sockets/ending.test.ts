@@ -163,6 +163,19 @@ describePatched('end', () => {
 describePatched('drain', () => {
   afterEach(closeAll)
 
+  it('waits for no handshake once a CURVE client has disconnected', async () => {
+    const [pull, certificate] = [open(new Pull()), Certificate.generate()]
+    curveClient(pull, { serverKey: certificate.publicKey, certificate })
+    const address = absentPeer()
+    pull.connect(address)
+    pull.disconnect(address)
+
+    const draining = pull.drain()
+    await setImmediate()
+    assert.ok(pull.closed)
+    await draining
+  })
+
   for (const transport of ['tcp', 'inproc'] as const)
     it(`ends a loop after the last message of the last sender, over ${transport}`, async () => {
       const pull = open(new Pull({ receiveHighWaterMark: 10 }))

@@ -95,6 +95,7 @@ describeWith('git and patch', hasTools, 'the fork of a library', () => {
 
   for (const [message, error] of [
     ['Has no name.', /with a line such as "Patch: /],
+    ['fixup! Adds a file.', /run: git rebase -i --autosquash upstream$/],
     ['Is misplaced.\n\nPatch: 0-early', /0-early\.patch does not sort after/],
   ] as const)
     it(`exports nothing if a commit says "${message.split('\n')[0]}"`, () => {

@@ -164,6 +164,9 @@ function formatSeries(fork) {
  */
 function formatPatch(fork, commit) {
   const message = git(fork, 'log', '-1', '--format=%B', commit).trim()
+  if (/^(fixup|squash|amend)! /.test(message))
+    throw new SetupError(`${fork.folder} has a fixup commit. There, run: git rebase -i --autosquash upstream`)
+
   const [, reason, name] = /^(.+?)\s+^Patch: ([\w-]+)(?!.)/ms.exec(message) ?? []
   if (!name)
     throw new SetupError(

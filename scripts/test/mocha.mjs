@@ -1,5 +1,6 @@
 // Runs test files in several mocha processes at once, and adds up their results.
 
+import { existsSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { findTests, listTestFiles, namesTests, planJobs } from './files.mjs'
 import { runGroup } from './group.mjs'
@@ -33,7 +34,9 @@ export async function runMocha(args, selection = () => listTestFiles('all')) {
 
   const missing = places.filter((place) => findTests(place).length === 0)
   if (missing.length > 0) {
-    const problems = missing.map((place) => `mocha: there is no ${place}`)
+    const problems = missing.map((place) =>
+      existsSync(place) ? `mocha: there are no test files in ${place}` : `mocha: there is no ${place}`,
+    )
     return { ...EMPTY_RESULT, failed: problems.length, problems }
   }
 

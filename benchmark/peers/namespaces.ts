@@ -17,7 +17,7 @@ zctx.setLinger(context, -1)
 const socket = zsocket.new(context, direction === 'pull' ? zmq.PULL : zmq.PUSH)
 
 function receiveFrames(): void {
-  for (let more = true; more; ) {
+  for (let more = true; more;) {
     const frame = zframe.recv(socket)
     if (!frame) throw new Error('nothing was received')
     if (target) zframe.dataInto(frame, target)

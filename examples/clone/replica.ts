@@ -60,7 +60,7 @@ export class Replica extends EventEmitter<{ change: [Change]; server: [string]; 
 
   /** Follows one server at a time, until `signal` is aborted. */
   async run(signal: AbortSignal): Promise<void> {
-    for (let turn = 0; ; ) {
+    for (let turn = 0; ;) {
       try {
         await this.#follow(this.#servers[turn % this.#servers.length] ?? '', signal)
       } catch (error) {

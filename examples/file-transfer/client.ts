@@ -72,7 +72,7 @@ async function tryDownload(file: FileHandle, start: number): Promise<string | nu
 
 async function fetchChunks(socket: Dealer, file: FileHandle, start: number, size: number): Promise<void> {
   let requested = start
-  for (let received = start; received < size; ) {
+  for (let received = start; received < size;) {
     for (; requested < size && requested - received < CREDIT_CHUNKS * CHUNK_BYTES; requested += CHUNK_BYTES) {
       await socket.send(['fetch', name, requested, Math.min(CHUNK_BYTES, size - requested)])
     }

@@ -78,7 +78,7 @@ export interface FilePart {
 export function* readParts(folder: string, path: Buffer, buffer: Buffer): Generator<FilePart> {
   const descriptor = openFile(toAbsolutePath(folder, path))
   try {
-    for (let last = false; !last; ) {
+    for (let last = false; !last;) {
       const content = fill(buffer, descriptor)
       last = content.length < buffer.length
       yield { content, last }

@@ -74,7 +74,7 @@ async function receiveMessages(opened: OpenedSocket, { count, timeout = -1 }: Be
   await explainTimeout(opened, socket.receive(waitOptions))
   let bytes = 0
   const start = performance.now()
-  for (let left = count - 1; left > 0; ) {
+  for (let left = count - 1; left > 0;) {
     const batch = await explainTimeout(opened, socket.receiveMany(Math.min(left, 256), waitOptions))
     left -= batch.length
     bytes += countBytes(batch)

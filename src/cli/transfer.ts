@@ -88,7 +88,7 @@ export async function receiveAll(
   const socket = asReceiver(opened)
   const throttle = createRateLimiter(rate)
   const batchSize = throttle ? 1 : MAX_BATCH_MESSAGES
-  for (let left = count; left > 0; ) {
+  for (let left = count; left > 0;) {
     const options = { timeout, signal: interruption }
     const batch = await explainTimeout(opened, socket.receiveMany(Math.min(batchSize, left), options))
     left -= batch.length

@@ -64,7 +64,7 @@ export function readUpTo(descriptor: number, position: number, max: number, sysc
   if (!kind.isFile() && !kind.isDirectory())
     throw new CzmqError('EINVAL', `EINVAL: cannot read a device or a pipe, ${syscall}`, { syscall })
   const pieces: Buffer[] = []
-  for (let total = 0; total < max; ) {
+  for (let total = 0; total < max;) {
     const piece = Buffer.allocUnsafe(Math.min(READ_CHUNK_BYTES, max - total))
     const size = readSync(descriptor, piece, 0, piece.length, position + total)
     if (size === 0) break

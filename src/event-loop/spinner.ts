@@ -121,7 +121,7 @@ export class Spinner {
   #spin(wait: SpinWait): void {
     // Schedule first, so that the wait continues if `poll` throws
     this.#schedule()
-    for (let before = monotonicTime(); before < wait.start + this.#limit; ) {
+    for (let before = monotonicTime(); before < wait.start + this.#limit;) {
       const isWaiting = this.#target.poll()
       if (this.#wait !== wait) return
       if (!isWaiting) break

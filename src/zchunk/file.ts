@@ -41,7 +41,7 @@ export function write(self: Zchunk, file: string, offset?: number): void {
   const start = offset === undefined ? 0 : integer('offset', offset, 0, MAX_FILE_OFFSET)
   const flags = O_WRONLY | O_CREAT | (offset === undefined ? O_TRUNC : 0)
   withFile('zchunk_write', file, flags, (descriptor) => {
-    for (let at = 0; at < content.length; )
+    for (let at = 0; at < content.length;)
       at += writeSync(descriptor, content, at, content.length - at, start + at)
   })
 }

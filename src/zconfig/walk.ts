@@ -44,7 +44,7 @@ export function walk(self: Zconfig): Generator<Visit, void, void> {
 
 function* walkItems(self: Zconfig): Generator<Visit, void, void> {
   const path: Zconfig[] = []
-  for (let item: Zconfig | null = self; item !== null; ) {
+  for (let item: Zconfig | null = self; item !== null;) {
     yield { item, depth: path.length }
     path.push(item)
     item = child(item)

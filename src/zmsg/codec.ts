@@ -51,7 +51,7 @@ function decodeMessage(frame: Pointer<'zframe_t'>, syscall: string): Zmsg | null
 }
 
 function walkFrames(content: Buffer, visit: FrameVisitor): boolean {
-  for (let at = 0; at < content.length; ) {
+  for (let at = 0; at < content.length;) {
     let size = content.readUInt8(at++)
     if (size === LONG_LENGTH_MARKER) {
       if (at + LONG_LENGTH_BYTES > content.length) return false

@@ -56,7 +56,7 @@ function readWhole(descriptor: number): Buffer {
 function walkFrames(content: Buffer, visit: FrameVisitor): boolean {
   const size = new BigUint64Array(1)
   const sizeBytes = new Uint8Array(size.buffer)
-  for (let at = 0; at < content.length; ) {
+  for (let at = 0; at < content.length;) {
     const start = at + SIZE_PREFIX_BYTES
     if (start > content.length) return false
     content.copy(sizeBytes, 0, at, start)

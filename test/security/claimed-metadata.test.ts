@@ -37,7 +37,7 @@ describe('metadata that a client sends in its handshake', () => {
     const { port, pathname } = new URL(await server.bind(endpoint))
     const stream = port ? connect(Number(port), '127.0.0.1') : connect(pathname)
     stream.write(Buffer.concat([greeting('NULL'), command('READY', CLAIMS)]))
-    for (let said = ''; !said.includes('READY'); ) said += String((await once(stream, 'data'))[0])
+    for (let said = ''; !said.includes('READY');) said += String((await once(stream, 'data'))[0])
     stream.write(frame('hello'))
     using message = await types.Message.recv(server, { timeout: 30_000 })
     stream.destroy()

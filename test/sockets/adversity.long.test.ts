@@ -121,7 +121,7 @@ describe('asynchronous sockets under adverse conditions', function () {
     let next = 0
     let last = -1
     for (const _ of upTo(5)) {
-      for (let fresh = 0; fresh < 50; ) {
+      for (let fresh = 0; fresh < 50;) {
         await push.send(next++)
         const message = pull.tryReceive()
         if (!message) {

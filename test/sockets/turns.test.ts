@@ -44,7 +44,7 @@ describe('an event loop iteration with asynchronous sockets', () => {
       const received = pull.batches()
       while (!over) {
         for (let ahead = 0; ahead < 500; ahead++, sent++) await push.send('x')
-        for (let behind = 500; behind > 0; ) behind -= (await received.next()).value?.length ?? 0
+        for (let behind = 500; behind > 0;) behind -= (await received.next()).value?.length ?? 0
       }
     }
     const floods = upTo(50).map(flood)

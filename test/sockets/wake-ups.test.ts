@@ -5,7 +5,7 @@ import { closeAll, codeOf, join, nextIteration, open, upTo } from './ends.ts'
 
 /** Keeps the event loop busy. */
 function work(milliseconds: number): void {
-  for (const end = performance.now() + milliseconds; performance.now() < end; );
+  for (const end = performance.now() + milliseconds; performance.now() < end;);
 }
 
 describe('waiting', () => {

@@ -257,7 +257,7 @@ describeNetwork('zbeacon in a network', () => {
     zbeacon.publish(self, 'mine')
     zbeacon.subscribe(other)
     let waiting = 0
-    for (const end = performance.now() + TIMEOUT_MS; waiting < 5 && performance.now() < end; ) {
+    for (const end = performance.now() + TIMEOUT_MS; waiting < 5 && performance.now() < end;) {
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300)
       waiting = 0
       while (zbeacon.recvNowait(other)) waiting++

@@ -105,7 +105,7 @@ function normalizeNewlines(bytes: Buffer): Buffer {
   if (!bytes.includes(LF)) return bytes.map((byte) => (byte === CR ? LF : byte)) as Buffer
   const result = Buffer.allocUnsafe(bytes.length)
   let size = 0
-  for (let start = 0; start < bytes.length; ) {
+  for (let start = 0; start < bytes.length;) {
     const end = bytes.indexOf(LF, start)
     const next = end < 0 ? bytes.length : end + 1
     const isWindows = end > start && bytes[end - 1] === CR

@@ -103,7 +103,7 @@ export class ZmtpDecoder {
   }
 
   #parse(bytes: Buffer, start: number, end: number): void {
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       if (this.pings.length > 0) (this.pings.at(-1) as Ping).timeToLive = 0
       const next = this.#parseNext(bytes, at, end)
       if (next < 0) {

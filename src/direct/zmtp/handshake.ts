@@ -134,7 +134,7 @@ export function checkIdentity(identity: string): string {
 
 function parseProperties(data: Buffer): Map<string, string> {
   const properties = new Map<string, string>()
-  for (let at = 0; at < data.length; ) {
+  for (let at = 0; at < data.length;) {
     const nameEnd = at + 1 + (data[at] ?? 0)
     const start = nameEnd + 4
     const end = start > data.length ? start : start + data.readUInt32BE(nameEnd)

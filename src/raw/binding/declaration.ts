@@ -6,15 +6,7 @@ export type Callable = (...args: any[]) => any
  * function, and `variadic.ts` has a wrapper for each kind.
  */
 export type VariadicKind =
-  | 'format'
-  | 'strings'
-  | 'string-refs'
-  | 'matches'
-  | 'pointers'
-  | 'send'
-  | 'recv'
-  | 'bsend'
-  | 'brecv'
+  'format' | 'strings' | 'string-refs' | 'matches' | 'pointers' | 'send' | 'recv' | 'bsend' | 'brecv'
 
 /** The declaration of a function of `C`. */
 export interface Declaration {

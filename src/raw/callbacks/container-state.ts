@@ -7,13 +7,7 @@ import { adjustUserCount } from './trampolines.ts'
 
 /** The roles that a container's callbacks can have. */
 export type Role =
-  | 'destructor'
-  | 'duplicator'
-  | 'comparator'
-  | 'keyDestructor'
-  | 'keyDuplicator'
-  | 'keyComparator'
-  | 'hasher'
+  'destructor' | 'duplicator' | 'comparator' | 'keyDestructor' | 'keyDuplicator' | 'keyComparator' | 'hasher'
 
 export interface Container {
   /** The callbacks as the program passed them; null if the program has removed one. */

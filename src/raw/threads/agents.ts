@@ -166,7 +166,7 @@ function createThreadEndedError(): CzmqError {
  */
 function waitForReply(id: string, { control, thread }: Omit<Agent, 'updates'>, milliseconds: number): Reply {
   let ended = false
-  for (let waited = 0; waited < milliseconds; ) {
+  for (let waited = 0; waited < milliseconds;) {
     const [tag, text] = receiveMultipart(control) ?? []
     if (tag !== undefined && tag.toString() === id) return JSON.parse(String(text)) as Reply
     if (tag !== undefined) continue

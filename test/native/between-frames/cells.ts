@@ -8,17 +8,7 @@ export type PeerState = 'ready' | 'full' | 'unsubscribed'
 
 /** `events.ts` has the meaning of each verb. */
 export type Verb =
-  | 'join'
-  | 'exit'
-  | 'close'
-  | 'leave'
-  | 'drop'
-  | 'restart'
-  | 'drain'
-  | 'speak'
-  | 'abandon'
-  | 'toggle'
-  | 'twin'
+  'join' | 'exit' | 'close' | 'leave' | 'drop' | 'restart' | 'drain' | 'speak' | 'abandon' | 'toggle' | 'twin'
 
 export interface CellEvent {
   verb: Verb

@@ -1,15 +1,5 @@
 export type TypeName =
-  | 'PUSH'
-  | 'PULL'
-  | 'DEALER'
-  | 'ROUTER'
-  | 'REQ'
-  | 'REP'
-  | 'PAIR'
-  | 'PUB'
-  | 'SUB'
-  | 'XPUB'
-  | 'XSUB'
+  'PUSH' | 'PULL' | 'DEALER' | 'ROUTER' | 'REQ' | 'REP' | 'PAIR' | 'PUB' | 'SUB' | 'XPUB' | 'XSUB'
 
 /** A socket under test. The type of its peers hides no frame, and filters nothing. */
 export interface Role {

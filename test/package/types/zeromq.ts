@@ -90,8 +90,7 @@ type OptionsOf<T> = T extends new (options?: infer O) => object ? NonNullable<O>
  * object may have more properties than its type.
  */
 type WrongOptions<Theirs, Ours> =
-  | Missing<Theirs, Ours>
-  | (Extends<Omit<Theirs, 'context'>, Ours> extends true ? never : 'values')
+  Missing<Theirs, Ours> | (Extends<Omit<Theirs, 'context'>, Ours> extends true ? never : 'values')
 type OptionsMismatches<Theirs, Ours> = {
   [Name in keyof Theirs & keyof Ours as WrongOptions<
     OptionsOf<Theirs[Name]>,

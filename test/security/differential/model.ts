@@ -14,9 +14,7 @@ export type Mechanism = 'NULL' | 'PLAIN' | 'CURVE'
 /** A certificate file: its owner and the metadata `name`. */
 export type Entry = { readonly person: Person; readonly name: string } | 'damaged'
 export type Clients =
-  | { readonly any: true }
-  | { readonly folder: string }
-  | { readonly list: readonly Entry[] }
+  { readonly any: true } | { readonly folder: string } | { readonly list: readonly Entry[] }
 
 export interface Client {
   readonly mechanism: Mechanism
@@ -60,8 +58,7 @@ export interface State {
  * receives.
  */
 export type Result =
-  | { readonly status: 200; readonly user: string; readonly name: string }
-  | { readonly status: number }
+  { readonly status: 200; readonly user: string; readonly name: string } | { readonly status: number }
 
 /**
  * The status for a connection that is closed without a reason. A client cannot distinguish that from ZAP

@@ -41,7 +41,7 @@ async function destroyMonitors(): Promise<void> {
   for (const isCollected of [false, true]) {
     monitorLingeringSocket(isCollected)
     await collectUntil(() => liveHandles('zmonitor') === 0)
-    for (const end = Date.now() + 100; Date.now() < end; ) {
+    for (const end = Date.now() + 100; Date.now() < end;) {
       zstr.send(push, 'passes')
       if (zstr.recv(pull) !== 'passes') throw new Error('The context has stopped')
     }

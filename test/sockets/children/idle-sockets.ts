@@ -59,7 +59,7 @@ const drops: ((pull: Pull, count: number) => Promise<unknown>)[] = [
     for (let received = 0; received < count; received++) await pull.receive(WAIT_OPTIONS)
   },
   async (pull, count) => {
-    for (let received = 0; received < count; ) received += (await pull.receiveMany(100, WAIT_OPTIONS)).length
+    for (let received = 0; received < count;) received += (await pull.receiveMany(100, WAIT_OPTIONS)).length
   },
   (pull, count) => {
     const ending = new AbortController()

@@ -33,7 +33,7 @@ export async function groups(script: Script): Promise<void> {
   radio.close()
   await disconnected
   await receiveUntil(dish, 'start')
-  for (let position = -1; ; ) {
+  for (let position = -1; ;) {
     const last = position
     position = sent.findIndex((each, index) => index > last && joined.has(each))
     const [message, { group }] = await dish.receive()

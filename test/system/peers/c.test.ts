@@ -90,7 +90,7 @@ describeWithC('C programs that use CZMQ', () => {
       curveClient(socket, { serverKey: path('server') })
       const { events } = socket
       socket.connect(await peer.waitForLine())
-      for (let type = ''; type !== 'handshake:error:auth'; ) {
+      for (let type = ''; type !== 'handshake:error:auth';) {
         ;({ type } = await events.receive(WAIT_OPTIONS))
         assert.notEqual(type, 'handshake')
       }

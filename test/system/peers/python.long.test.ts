@@ -92,7 +92,7 @@ describeWith('Python with the package zmq', interpreter !== null, 'pyzmq program
     curveClient(socket, { serverKey: server.publicKey })
     const { events } = socket
     socket.connect(await peer.waitForLine())
-    for (let type = ''; type !== 'handshake:error:auth'; ) {
+    for (let type = ''; type !== 'handshake:error:auth';) {
       ;({ type } = await events.receive(WAIT_OPTIONS))
       assert.notEqual(type, 'handshake')
     }
@@ -135,9 +135,9 @@ describeWith('Python with the package zmq', interpreter !== null, 'pyzmq program
     const authenticator = curveServer(socket, { certificate: server, allow: [client] })
     const address = await bound(socket)
     start('monitor', 'curve', address, path('client_secret'), path('server'))
-    for (let type = ''; type !== 'handshake'; ) ({ type } = await events.receive(WAIT_OPTIONS))
+    for (let type = ''; type !== 'handshake';) ({ type } = await events.receive(WAIT_OPTIONS))
     start('monitor', 'null', address)
-    for (let type = ''; !type.startsWith('handshake:error'); ) ({ type } = await events.receive(WAIT_OPTIONS))
+    for (let type = ''; !type.startsWith('handshake:error');) ({ type } = await events.receive(WAIT_OPTIONS))
     await until(() => authenticator.counters.accepted === 1)
   })
 

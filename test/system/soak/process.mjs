@@ -17,7 +17,7 @@ const start = performance.now()
 const { step, end } = await begin()
 let rounds = 0
 let samples = 0
-for (let next = 0; ; ) {
+for (let next = 0; ;) {
   await step(rounds++)
   const spent = performance.now() - start
   if (spent < next) continue
@@ -79,7 +79,7 @@ function findMalloc() {
 async function settle() {
   const deadline = performance.now() + 1000
   let before = ''
-  for (let same = 0; same < 3 && performance.now() < deadline; ) {
+  for (let same = 0; same < 3 && performance.now() < deadline;) {
     globalThis.gc?.()
     await turn()
     await wait(5)

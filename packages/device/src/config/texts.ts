@@ -14,7 +14,7 @@ export interface CommandLines {
 /** Groups lines into commands. A banner with all its lines is one command. */
 export function splitCommands(lines: readonly string[], grammar: Grammar): CommandLines[] {
   const commands: CommandLines[] = []
-  for (let index = 0; index < lines.length; ) {
+  for (let index = 0; index < lines.length;) {
     const command = readCommand(lines, index, grammar)
     commands.push(command)
     index += command.lines.length

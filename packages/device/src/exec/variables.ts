@@ -12,8 +12,7 @@ const MAX_WHOLE_LENGTH = 1024
  * An environment variable. A secret value is stored in `secret`, because an agent's logs redact that field.
  */
 export type Variable =
-  | { readonly name: string; readonly value: string }
-  | { readonly name: string; readonly secret: string }
+  { readonly name: string; readonly value: string } | { readonly name: string; readonly secret: string }
 
 /**
  * Converts the option `env` to a list of variables, and reads the values that are secrets.

@@ -59,7 +59,7 @@ export class ShellStack {
     const recorded = () => recording?.nextSetup?.replaceAll('<mark>', ourPrompt.mark)
     const id = knownId ?? ++this.#lastId
     const tried = new Set<Dialect>()
-    for (this.#dialect = first; !tried.has(this.#dialect); ) {
+    for (this.#dialect = first; !tried.has(this.#dialect);) {
       tried.add(this.#dialect)
       const [prompt = '', environment] = buildSetup(this.#dialect, ourPrompt.mark, id)
       if (await send(recorded() ?? prompt, 'late')) {

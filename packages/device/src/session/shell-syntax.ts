@@ -272,7 +272,7 @@ class Reader {
 
   #skipDocuments(): void {
     for (const { delimiter, isIndented, isQuoted } of this.#documents.splice(0))
-      for (let line: string | null = null; line !== delimiter; ) {
+      for (let line: string | null = null; line !== delimiter;) {
         if (this.at === this.#text.length) return void this.#endIncomplete()
         line = this.#take(isIndented ? /\t*([^\n]*)\n?/y : /([^\n]*)\n?/y)?.[1] ?? ''
         if (!isQuoted && line.includes('$')) this.#addExpansion(line.replaceAll('\\$', ''))

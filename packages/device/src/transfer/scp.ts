@@ -79,7 +79,7 @@ export async function scpDownload(
   const size = await readFileSize(wire, what)
   wire.write(ACK)
   report(0, size)
-  for (let bytes = 0; bytes < size; ) {
+  for (let bytes = 0; bytes < size;) {
     const pieces = await wire.readChunks(1, Math.min(BLOCK_BYTES, size - bytes))
     await sink(pieces)
     for (const { length } of pieces) bytes += length

@@ -193,7 +193,7 @@ export class SftpClient {
       await this.#awaitRequired(this.send(PACKET_TYPE.opendir, folder), PACKET_TYPE.handle, what)
     ).bytes()
 
-    for (let dotCount = 0; ; ) {
+    for (let dotCount = 0; ;) {
       const reply = await this.#awaitReply(this.send(PACKET_TYPE.readdir, handle))
       if (reply.type !== PACKET_TYPE.name && readStatusCode(reply) !== STATUS_EOF)
         throw statusError(reply, what)

@@ -28,7 +28,7 @@ describe("the listing of a device's folder", () => {
     )
     await rejects(
       walkFolder(0, async (_, add) => {
-        for (const entry = { ...ROOT, path: 'a' }; ; ) add(entry)
+        for (const entry = { ...ROOT, path: 'a' }; ;) add(entry)
       }),
       /more than 250000 entries/,
     )

@@ -4,8 +4,7 @@ import { WaitingReaders } from '../schedule/waiting-readers.ts'
 
 /** The outcome of an item, as in `Promise.allSettled`. `index` is the item's position in the batch. */
 export type SettledItem<T> =
-  | { status: 'fulfilled'; index: number; value: T }
-  | { status: 'rejected'; index: number; reason: unknown }
+  { status: 'fulfilled'; index: number; value: T } | { status: 'rejected'; index: number; reason: unknown }
 
 export interface ItemOutcome {
   readonly index: number

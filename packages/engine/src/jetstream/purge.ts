@@ -21,7 +21,7 @@ export async function purgeTasks(purge: Purge, lastSequence: number): Promise<nu
 
   // Ranges are split where tasks turn up, because the batch may fill only a small part of the stream
   const deleteRange = async (start: number, end: number): Promise<void> => {
-    for (let next = start; next < end; ) {
+    for (let next = start; next < end;) {
       const seq = await findTask(purge, next)
       if (seq >= end) break
       next = seq + 1

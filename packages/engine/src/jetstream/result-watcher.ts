@@ -108,7 +108,7 @@ export class ResultWatcher {
     }
     signal.addEventListener('abort', release, { once: true })
 
-    for (let farPollTime = performance.now(); !signal.aborted; ) {
+    for (let farPollTime = performance.now(); !signal.aborted;) {
       const start = performance.now()
       const isFar = start - farPollTime > FAR_POLL_INTERVAL_MS
       if (isFar) farPollTime = start

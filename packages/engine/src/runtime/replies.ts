@@ -53,7 +53,7 @@ function takeDeferred(): Buffer[] {
 function writeAll(pieces: readonly Buffer[]): void {
   try {
     for (const piece of pieces) {
-      for (let at = 0; at < piece.length; ) at += writeSync(REPLY_FD, piece, at)
+      for (let at = 0; at < piece.length;) at += writeSync(REPLY_FD, piece, at)
     }
   } catch (error) {
     // EPIPE means that the program has exited. This process exits when it reaches the end of its input

@@ -41,7 +41,7 @@ function toExpectedMessage({
 function readInPieces(stream: Buffer, random: Random): IncomingMessage[] {
   const reader = new MessageReader()
   const found: IncomingMessage[] = []
-  for (let at = 0; at < stream.length; ) {
+  for (let at = 0; at < stream.length;) {
     const size = Math.ceil(random.fraction() ** 4 * 100_000)
     // Give each chunk its own memory, as a socket does
     found.push(...reader.read(Buffer.from(stream.subarray(at, at + size))))

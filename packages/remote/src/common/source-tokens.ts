@@ -81,7 +81,7 @@ export class Tokenizer {
   }
 
   #skipBraces(): void {
-    for (let depth = 1; depth > 0; ) {
+    for (let depth = 1; depth > 0;) {
       const token = this.next()
       if (token === null) return
       if (token.kind !== 'sign') continue

@@ -85,7 +85,7 @@ describe('the test bed', () => {
       far.provide('com.foo.who', who('far'))
       const proxy = await bed.locate<WhoAmIApi>('com.foo.who')
       // With random choice, 20 in a row would take about a million attempts
-      for (let inARow = 0, end = Date.now() + 60_000; inARow < 20; ) {
+      for (let inARow = 0, end = Date.now() + 60_000; inARow < 20;) {
         inARow = (await proxy.who()) === 'near' ? inARow + 1 : 0
         assert(Date.now() < end, 'calls go on being shared out evenly')
       }

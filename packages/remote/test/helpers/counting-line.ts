@@ -6,7 +6,7 @@ const FLAG = { MORE: 1, LONG: 2, COMMAND: 4 }
 
 /** Returns the size of the first ZMTP message or command in `data`, or 0 if that is incomplete. */
 function measureMessage(data: Buffer): number {
-  for (let end = 0; end + 2 <= data.length; ) {
+  for (let end = 0; end + 2 <= data.length;) {
     const flags = data.readUInt8(end)
     const body = end + (flags & FLAG.LONG ? 9 : 2)
     if (body > data.length) return 0

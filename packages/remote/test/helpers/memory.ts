@@ -19,7 +19,7 @@ export interface Memory {
  */
 export async function measureMemory(): Promise<Memory> {
   let held = measure()
-  for (let same = 0; same < 2; ) {
+  for (let same = 0; same < 2;) {
     await setImmediate()
     const next = measure()
     same = next.external < held.external ? 0 : same + 1

@@ -234,7 +234,7 @@ describe("the limits of Pyro's sessions and connections", () => {
     const reader = new MessageReader(() => undefined)
     let replies = 0
     client.on('data', (chunk: Buffer) => {
-      for (reader.push(chunk); reader.next(); ) replies++
+      for (reader.push(chunk); reader.next();) replies++
     })
     gate.resolve()
     await until(() => replies === 1001)

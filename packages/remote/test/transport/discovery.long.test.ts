@@ -65,7 +65,7 @@ describeOnLinux('discovery', () => {
     const second = await start()
     assert.notEqual(second.address, first.address)
     const end = Date.now() + 30_000
-    for (let count = 0; count === 0; ) {
+    for (let count = 0; count === 0;) {
       assert(Date.now() < end, 'it is not registered again')
       count = (await com.lookup('com.foo.x').catch(() => [])).length
     }

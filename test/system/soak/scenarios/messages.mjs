@@ -36,7 +36,7 @@ async function byIteration(receiver, count) {
 
 /** @param {Pair} receiver @param {number} count */
 async function byBatches(receiver, count) {
-  for (let left = count; left > 0; ) left -= (await receiver.receiveMany(left)).length
+  for (let left = count; left > 0;) left -= (await receiver.receiveMany(left)).length
 }
 
 /** @param {Pair} receiver @param {number} count */

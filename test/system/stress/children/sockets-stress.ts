@@ -25,7 +25,7 @@ async function messages(count: number, [one, other]: [Dealer, Dealer]): Promise<
   for (let done = 0; done < count; done += BURST) {
     for (let index = 0; index < BURST; index++)
       await one.send(index % 10 ? 'a small message' : ['two', 'frames'])
-    for (let left = BURST; left > 0; ) left -= (await other.receiveMany(left)).length
+    for (let left = BURST; left > 0;) left -= (await other.receiveMany(left)).length
   }
 }
 

@@ -236,7 +236,7 @@ async function discard(handle: FileHandle | undefined): Promise<void> {
 }
 
 async function writeAll(handle: FileHandle, bytes: Buffer, position: number): Promise<void> {
-  for (let offset = 0; offset < bytes.length; ) {
+  for (let offset = 0; offset < bytes.length;) {
     const { bytesWritten } = await handle.write(bytes, offset, bytes.length - offset, position + offset)
     offset += bytesWritten
   }

@@ -217,7 +217,7 @@ export class PyroRoute implements Route {
     const outcomes: Outcome[] = []
     // Send at most twice as many calls as the last attempt has executed. If all remaining calls were sent
     // again after each failure, the traffic would be quadratic
-    for (let maxCalls = batch.args.length; outcomes.length < batch.args.length; ) {
+    for (let maxCalls = batch.args.length; outcomes.length < batch.args.length;) {
       const args = batch.args.slice(outcomes.length, outcomes.length + maxCalls)
       const reply = await this.#exchange({ ...batch, args }, connection)
       const results = this.#decodeResult(reply, { request: batch, connection }, options)

@@ -209,6 +209,15 @@ export function* readOwnFields(value: object, maxFields: number): Generator<[nam
 }
 
 function* readDataField(value: object, name: string): Generator<[name: string, value: unknown]> {
-  const descriptor = Object.getOwnPropertyDescriptor(value, name)
+  const descriptor = findDescriptor(value, name)
   if (descriptor && 'value' in descriptor) yield [name, descriptor.value]
+}
+
+function findDescriptor(value: object, name: string): PropertyDescriptor | undefined {
+  try {
+    return Object.getOwnPropertyDescriptor(value, name)
+  } catch {
+    // The debugger's scopes throw for a variable that is not initialised yet, or that V8 has optimised away
+    return undefined
+  }
 }

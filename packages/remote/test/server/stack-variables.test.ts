@@ -119,6 +119,22 @@ describe('local variables in stack traces', () => {
       assert(!stack.includes(secret), `${secret} is told`)
   })
 
+  it('leave out a variable that has no value yet, and show the others', async () => {
+    const daemon = await start({ stacks: 'variables' })
+    const till = {
+      total(amount: number): number {
+        if (amount < 0) throw new RangeError('refused')
+        const tax = amount / 5
+        return amount + tax
+      },
+    }
+    daemon.provide('com.foo.till', till)
+    const proxy = context().connect<typeof till>(daemon.address, 'com.foo.till')
+    const error = await proxy.total(-1).catch((problem: unknown) => problem)
+    assert(error instanceof RemoteError)
+    assert.equal(error.remoteStack?.split('\n  variables:\n')[1]?.trim(), 'total: amount = -1')
+  })
+
   it('hide copies and parts of secrets, and the credentials in URLs', async () => {
     const daemon = await start({ stacks: 'variables' })
     daemon.provide('com.foo.shop', Shop)

@@ -16,7 +16,21 @@ import {
 import { describePatched } from '../helpers/patched.ts'
 import { portOf } from '../helpers/port.ts'
 import { until } from '../helpers/until.ts'
-import { closeAll, codeOf, eventsOf, freeAddress, join, open, upTo } from './ends.ts'
+import { closeAll, codeOf, eventsOf, freeAddress, join, nextIteration, open, upTo } from './ends.ts'
+
+/** Waits without letting the event loop run. */
+function blockUntil(isDone: () => boolean): void {
+  const deadline = performance.now() + 60_000
+  while (!isDone()) assert(performance.now() < deadline, 'the wait has timed out')
+}
+
+/** Lets a peer join and leave the socket before the event loop runs again. */
+async function visitBriefly(pull: Pull, push: Push): Promise<void> {
+  await join(push, pull)
+  blockUntil(() => pull.peers.length === 1)
+  push.close()
+  blockUntil(() => pull.peers.length === 0)
+}
 
 function recordPeerEvents(socket: Push | Pull): PeerEvent[] {
   const seen: PeerEvent[] = []
@@ -75,6 +89,32 @@ describePatched("a socket's peers", () => {
     await ended
     const summary = seen.map(({ type, peer }) => `${type} ${peer.id}`)
     assert.deepEqual([summary, pull.peers], [['peer:join 1', 'peer:leave 1', 'peer:join 2'], []])
+  })
+
+  for (const mechanism of ['NULL', 'CURVE'])
+    it(`are reported if they have left between connect and its next statement, with ${mechanism}`, async () => {
+      const [pull, push] = [open(new Pull()), open(new Push())]
+      if (mechanism === 'CURVE') {
+        const certificate = Certificate.generate()
+        Object.assign(push, { curveServer: true, curveSecretKey: certificate.secretKey })
+        curveClient(pull, { serverKey: certificate.publicKey })
+      }
+      await visitBriefly(pull, push)
+      const seen = recordPeerEvents(pull)
+      await until(() => seen.length === 2)
+      const summary = seen.map(({ type, peer }) => `${type} ${peer.id}`)
+      assert.deepEqual(summary, ['peer:join 1', 'peer:leave 1'])
+    })
+
+  it('are not reported if they have left in an earlier event loop iteration', async () => {
+    const pull = open(new Pull())
+    await visitBriefly(pull, open(new Push()))
+    eventsOf(pull)
+    await nextIteration()
+    const seen = recordPeerEvents(pull)
+    await join(open(new Push()), pull)
+    await until(() => seen.length > 0)
+    assert.equal(seen[0]?.peer.id, 2)
   })
 
   for (const transport of ['tcp', 'inproc'] as const) {

@@ -38,17 +38,25 @@ export class Cluster implements AsyncDisposable {
 
   /** Resolves when all servers have caught up, so that the cluster survives the loss of any one. */
   async whenHealthy(): Promise<void> {
-    const isHealthy = (index: number) =>
-      this.#fetch(index, 'healthz').then(
-        async (response) => (await response.text()) !== '' && response.ok,
-        () => false,
-      )
-    for (const index of this.servers.keys())
-      await until(() => isHealthy(index), {
-        timeout: 120_000,
-        interval: 100,
-        description: `the health of the server n${index}`,
-      })
+    for (const index of this.servers.keys()) await this.#whenServerIsHealthy(index)
+  }
+
+  async #whenServerIsHealthy(index: number): Promise<void> {
+    let answer = ''
+    const isHealthy = async (): Promise<boolean> => {
+      try {
+        const response = await this.#fetch(index, 'healthz')
+        answer = await response.text()
+        return response.ok
+      } catch (error) {
+        answer = String(error)
+        return false
+      }
+    }
+    const options = { timeout: 120_000, interval: 100, description: `the health of the server n${index}` }
+    await until(isHealthy, options).catch((error: Error) => {
+      throw new Error(`${error.message}. Its last answer: ${answer}`)
+    })
   }
 
   /** Connects to any server that responds. */

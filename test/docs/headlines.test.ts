@@ -13,14 +13,16 @@ const SEQUENTIAL_TASKS = engines('node', '`run`, sequential, beside piscina')
 const QUEUE = engines('queue', 'a durable queue, beside BullMQ')
 
 const isSeveral = (ratio: number) => ratio >= 3
+const isTwice = (ratio: number) => ratio >= 2
 const isFaster = (ratio: number) => ratio > 1.2
-const isClose = (ratio: number) => ratio >= 0.7 && ratio <= 1.4
+const isBetween = (low: number, high: number) => (ratio: number) => ratio >= low && ratio <= high
+const isClose = isBetween(0.7, 1.4)
 const isSlower = (ratio: number) => ratio < 1
 const isSomewhatSlower = (ratio: number) => isSlower(ratio) && isClose(ratio)
 
 const CLAIMS: [page: string, words: string, ratio: Cell, holds: (ratio: number) => boolean][] = [
   ['README.md', 'For 1 MiB, the two are close', zeromq('both-ends', '1 MiB'), isClose],
-  ['README.md', 'Round trips are several times as fast', zeromq('round-trip', 'czmq'), isSeveral],
+  ['README.md', 'Round trips are 1.4 to 5 times as fast', zeromq('round-trip', 'czmq'), isBetween(1.4, 5)],
   ['README.md', 'creates sockets faster', zeromq('ordinary', 'new socket, connect and close'), isSlower],
   ['README.md', 'ahead when sending 1 MiB', zeromq('large', '1 MiB, a new buffer each time'), isSlower],
   ['README.md', 'to a fast receiver', zeromq('large', '1 MiB, the same buffer'), isSlower],
@@ -29,7 +31,8 @@ const CLAIMS: [page: string, words: string, ratio: Cell, holds: (ratio: number) 
   ['packages/engine/docs/queues.md', 'somewhat slower than BullMQ', QUEUE, isSomewhatSlower],
   [COMPARISON, 'several times as fast', zeromq('both-ends', '32 B'), isSeveral],
   [COMPARISON, 'Encrypted calls are about as fast', capnWeb('sequential calls, idle cores'), isClose],
-  [COMPARISON, 'streams and binary data are several times', capnWeb('stream items'), isSeveral],
+  [COMPARISON, 'Its streams and binary data are at least twice', capnWeb('stream items'), isTwice],
+  [COMPARISON, 'binary data are at least twice', capnWeb('attachments of 1 MiB, 8 in flight'), isTwice],
   [COMPARISON, 'has piscina ahead', SEQUENTIAL_TASKS, isSlower],
   [COMPARISON, 'it is [somewhat slower]', QUEUE, isSomewhatSlower],
 ]

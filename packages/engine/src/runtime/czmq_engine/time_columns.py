@@ -64,7 +64,8 @@ def find_pandas_offsets(utc: Any, zone: Any, np: Any) -> Any:
     limit = MAX_MS_IN_NS - DAY_MS
     size = NS_PER_UNIT[get_unit(utc, np)]
     least, most = (-limit, limit) if size == 1 else (MIN_LOCAL_MS, MAX_LOCAL_MS)
-    counts = np.where(np.isnat(utc), 0, utc.view('i8')).clip(least * NS_PER_MS // size, most * NS_PER_MS // size)
+    counts = np.where(np.isnat(utc), 0, utc.view('i8'))
+    counts = counts.clip(least * NS_PER_MS // size, most * NS_PER_MS // size)
     times = counts.view(utc.dtype)
 
     if repr(zone) == LOCAL_ZONE:  # pandas would take 20 microseconds for each row

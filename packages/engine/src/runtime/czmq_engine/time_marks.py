@@ -149,12 +149,15 @@ def parse_fractions(text: str, length: int, np: Any) -> Any:
     if not text:
         return np.zeros(1, 'i4')
     data = b64decode(text)
-    return np.frombuffer(data, '<i4') if len(data) == 4 * length else np.frombuffer(data, '<u2').astype('i4') * 1000
+    if len(data) == 4 * length:
+        return np.frombuffer(data, '<i4')
+    return np.frombuffer(data, '<u2').astype('i4') * 1000
 
 
 def choose_unit(unit: str, ms: Any, nanoseconds: Any) -> str:
     """Returns the column's unit, or another if the program's own Dates do not fit it."""
-    if (nanoseconds // 1000 * 1000 != nanoseconds).any():  # before pandas 2, a Timestamp does not report its unit
+    # Before pandas 2, a Timestamp does not report its unit
+    if (nanoseconds // 1000 * 1000 != nanoseconds).any():
         unit = 'ns'
     if unit == 's' and (ms % 1000).any():
         return 'ms'

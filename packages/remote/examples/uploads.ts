@@ -2,11 +2,9 @@ import { Readable } from 'node:stream'
 import { Context, Daemon } from '@czmq/remote'
 
 const service = {
-  async store(name: string, upload: AsyncIterable<Buffer> | Buffer) {
-    // The HTTP gateway, the dashboard and the shell send one Buffer, whose items would be numbers
-    const chunks = Buffer.isBuffer(upload) ? [upload] : upload
+  async store(name: string, upload: AsyncIterable<Buffer>) {
     let size = 0
-    for await (const chunk of chunks) size += chunk.length
+    for await (const chunk of upload) size += chunk.length
     return `${name} has ${size} bytes`
   },
 }

@@ -9,6 +9,7 @@ import { type Parameter, parametersOf } from '../interface/parameters.ts'
 import { isMemberName } from './call.ts'
 import { COMMON_PARAMETERS, COMPONENTS, describeResponses, SchemaComponents } from './openapi-components.ts'
 import { messageOf, PROBE_TIMEOUT_MS } from './probe.ts'
+import { findUploadParameter, isMeantForBytes } from './upload.ts'
 
 type Paths = Record<string, object>
 
@@ -114,7 +115,7 @@ function describeOperations(
   const argumentsSchema = { ...schema?.arguments, type: 'object', properties, required }
 
   const responses = describeResponses(schema?.result ? schemas.embed(`${id}.result`, schema.result) : null)
-  const upload = findUploadParameter(method, args)
+  const upload = findLikelyUpload(method, args)
   const content = {
     // A method without declared parameters may still take positional arguments
     'application/json': { schema: (schema && !raw) || args.length > 0 ? argumentsSchema : ANY_ARGUMENTS },
@@ -138,14 +139,17 @@ function describeOperations(
 const ANY_ARGUMENTS: JsonSchema = { type: ['object', 'array'] }
 
 /**
- * Returns the name of the parameter that can receive an upload. This is the method's incoming attachment if
- * it declares one. Otherwise it is the first parameter, if that has no declared type.
+ * Returns the name of the parameter that is likely to receive an upload: one that is meant for bytes, or else
+ * the first parameter, if that has no declared type.
  */
-function findUploadParameter(
-  { attachments }: MethodDescription,
-  [first]: readonly Parameter[],
-): string | undefined {
-  return attachments?.incoming ?? (first && Object.keys(first.type).length === 0 ? first.name : undefined)
+function findLikelyUpload(method: MethodDescription, args: readonly Parameter[]): string | undefined {
+  if (method.attachments?.incoming) return method.attachments.incoming
+  const names = args.map((each) => each.name)
+  const name = findUploadParameter(method, names, new Set())
+  const parameter = args.find((each) => each.name === name)
+  if (name === undefined || !parameter) return undefined
+  const isUntyped = Object.keys(parameter.type).length === 0
+  return isUntyped && (name === names[0] || isMeantForBytes(method, name)) ? name : undefined
 }
 
 function isNested(schema: unknown): boolean {

@@ -3,13 +3,14 @@ import { isProxy } from '../client/proxy.ts'
 import { RemoteError } from '../common/errors.ts'
 import { isError } from '../common/realms.ts'
 import { Sealed } from '../protocol/sealed.ts'
+import { isAsyncStream } from '../session/streams/stream-iterators.ts'
 
 /** The error for a value that JSON cannot represent, because it contains a remote object or a stream. */
 export class NotPlain extends RemoteError {}
 
 /** Whether a result is a stream. */
 export function isStream(value: unknown): value is AsyncIterable<unknown> {
-  return typeof value === 'object' && value !== null && !isProxy(value) && Symbol.asyncIterator in value
+  return typeof value === 'object' && value !== null && !isProxy(value) && isAsyncStream(value)
 }
 
 /**

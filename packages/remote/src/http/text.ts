@@ -23,8 +23,11 @@ export function parseContentType(header: string): ContentType {
 
 /** Creates the error for an unsupported media type. */
 export function createUnsupportedTypeError(type: string): HttpFailure {
-  const accept = 'application/json, application/x-www-form-urlencoded, application/octet-stream'
-  return new HttpFailure(415, `A body of ${type.slice(0, 80)} is not supported: use ${accept}`, { accept })
+  const accept =
+    'application/json, application/x-www-form-urlencoded, multipart/form-data, application/octet-stream'
+  return new HttpFailure(415, `A body of ${type.slice(0, 80)} is not supported here: use ${accept}`, {
+    accept,
+  })
 }
 
 const BYTE_ORDER_MARKS: readonly (readonly [encoding: string, mark: readonly number[]])[] = [

@@ -32,8 +32,13 @@ class ReadableIterator implements AsyncIterator<unknown> {
  * Whether a value is sent as a stream. That applies to async iterables and to iterators, such as generators.
  */
 export function isStream(value: object): boolean {
-  if (Symbol.asyncIterator in value) return true
+  if (isAsyncStream(value)) return true
   return Symbol.iterator in value && typeof (value as { next?: unknown }).next === 'function'
+}
+
+/** Whether a value is an async iterable. A Buffer that a method has received is one too, but is sent as bytes. */
+export function isAsyncStream(value: object): boolean {
+  return Symbol.asyncIterator in value && !ArrayBuffer.isView(value)
 }
 
 /** Returns the iterator of a value that {@link isStream}, or null for other values. */

@@ -4,7 +4,8 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { listNativeSources } from '../../compile/native.mjs'
-import { nodeIncludeOptions, run, SetupError, thisMachine } from '../../setup/machine.mjs'
+import { run, SetupError, thisMachine } from '../../setup/machine.mjs'
+import { nodeIncludeOptions } from '../../setup/node-headers.mjs'
 import { runSanitized } from './sanitizers.mjs'
 import { runValgrind } from './valgrind.mjs'
 

@@ -7,6 +7,7 @@ import { APT_HELPER, findProgram, isDiskFull, run, SetupError } from '../setup/m
 import { withPartialFolder } from './folders.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
+/** @typedef {{ program: 'apt' | 'curl', address: string, env: Record<string, string> }} Attempt */
 
 export const WRONG_DIGEST = 'wrong SHA-256'
 
@@ -14,10 +15,11 @@ const APT_OPTIONS = ['-qq', '-o', 'Acquire::Retries=1', '-o', 'Acquire::http::Ti
 const CURL_OPTIONS = ['-fsSL', '--retry', '1', '--connect-timeout', '30', '--speed-time', '60']
 /** curl's error for a failed write does not name the cause. */
 const CURL_WRITE_ERROR = 'curl: (23)'
+const PROXY_VARIABLES = ['http_proxy', 'https_proxy', 'no_proxy']
 
 /** @param {Machine} machine */
 export function canDownload(machine) {
-  return hasAptHelper(machine) || findProgram(machine, 'curl') !== null
+  return listPrograms(machine).length > 0
 }
 
 /**
@@ -28,22 +30,27 @@ export function canDownload(machine) {
  * @param {import('./sources.mjs').Source} source
  * @param {string[]} snapshots
  * @param {string} file
- * @returns {string[] | null} a line for each address that failed, or null on success
+ * @returns {string[] | null} a line for each attempt that failed, or null on success
  */
 export function downloadSource(machine, { address, debian, sha256 }, snapshots, file) {
   machine.say(`Downloading ${basename(file)}`)
   const inArchive = (/** @type {string} */ archive) => `${archive}/${debian}`
+  const attempts = [
+    ...listMirrors(machine).map((mirror) => planForMirror(machine, inArchive(mirror))),
+    ...[address, ...snapshots.map(inArchive)].flatMap((each) => planForPublicAddress(machine, each)),
+  ]
+
   const problems = []
-  for (const each of [...listMirrors(machine).map(inArchive), address, ...snapshots.map(inArchive)]) {
+  for (const attempt of attempts) {
     const problem = withPartialFolder(dirname(file), (folder) => {
       const fresh = join(folder, basename(file))
-      const found = download(machine, each, fresh) ?? (hasDigest(fresh, sha256) ? null : WRONG_DIGEST)
+      const found = download(machine, attempt, fresh) ?? (hasDigest(fresh, sha256) ? null : WRONG_DIGEST)
       if (found === null) renameSync(fresh, file)
       return found
     })
     if (problem === null) return null
-    // A mirror's address may contain a password
-    problems.push(`${each}: ${problem}`.replace(/\/\/[^/\s]*@/g, '//'))
+    // The address of a mirror or proxy may contain a password
+    problems.push(`${attempt.address}: ${problem}`.replace(/\/\/[^/\s]*@/g, '//'))
   }
   return problems
 }
@@ -63,17 +70,50 @@ function listMirrors(machine) {
 }
 
 /**
- * Downloads with apt's own program, which has apt's network settings, or else with curl.
+ * Only apt has the settings and credentials for its repositories.
  *
  * @param {Machine} machine
  * @param {string} address
+ * @returns {Attempt}
+ */
+function planForMirror(machine, address) {
+  return { program: hasAptHelper(machine) ? 'apt' : 'curl', address, env: {} }
+}
+
+/**
+ * Tries each program, because a proxy or a company's certificate may be configured for only one of them.
+ *
+ * @param {Machine} machine
+ * @param {string} address
+ * @returns {Attempt[]}
+ */
+function planForPublicAddress(machine, address) {
+  // npm accepts these variables in capitals. apt does not, and curl ignores HTTP_PROXY
+  const entries = PROXY_VARIABLES.map((name) => [name, machine.env[name] ?? machine.env[name.toUpperCase()]])
+  const env = Object.fromEntries(entries.filter(([, value]) => value))
+  return listPrograms(machine).map((program) => ({ program, address, env }))
+}
+
+/** @param {Machine} machine */
+function listPrograms(machine) {
+  /** @type {Attempt['program'][]} */
+  const programs = []
+  if (findProgram(machine, 'curl') !== null) programs.push('curl')
+  if (hasAptHelper(machine)) programs.push('apt')
+  return programs
+}
+
+/**
+ * @param {Machine} machine
+ * @param {Attempt} attempt
  * @param {string} file
  * @returns {string | null} the reason for a failure
  */
-function download(machine, address, file) {
-  const { ok, problem } = hasAptHelper(machine)
-    ? run(machine, APT_HELPER, [...APT_OPTIONS, 'download-file', address, file], { LC_ALL: 'C' })
-    : run(machine, 'curl', [...CURL_OPTIONS, '--output', file, address])
+function download(machine, { program, address, env }, file) {
+  const { ok, problem } =
+    program === 'apt'
+      ? run(machine, APT_HELPER, [...APT_OPTIONS, 'download-file', address, file], { ...env, LC_ALL: 'C' })
+      : run(machine, 'curl', [...CURL_OPTIONS, '--output', file, address], env)
   if (ok) return null
   if (isDiskFull(problem) || problem.includes(CURL_WRITE_ERROR))
     throw new SetupError(`No space left on device for ${file}`)

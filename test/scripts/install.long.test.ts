@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync, spawnSync } from 'node:child_process'
-import { existsSync, readFileSync, realpathSync, rmSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { temporaryFolder } from '../helpers/folder.ts'
 import { describeWithC } from '../helpers/tools.ts'
@@ -18,8 +18,8 @@ const run = (program: string, args: string[], cwd = project): string =>
   execFileSync(program, args, { cwd, env, encoding: 'utf8', stdio: 'pipe' }).trim()
 
 /** Runs the script in the project, and returns its stderr. */
-function install(): string {
-  const args = [SCRIPT, ...NPM_OPTIONS]
+function install(...options: string[]): string {
+  const args = [SCRIPT, ...options, ...NPM_OPTIONS]
   const { status, stderr } = spawnSync(process.execPath, args, { cwd: project, env, encoding: 'utf8' })
   assert.equal(status, 0, stderr)
   return stderr
@@ -29,10 +29,10 @@ function install(): string {
  * Creates a project, runs the script in it, and then reinstalls from only the lock file and the tarballs.
  * Returns the script's stderr.
  */
-function createProject(library: string): string {
+function createProject(library: string, ...options: string[]): string {
   env.CZMQ_LIBRARY = library
   project = realpathSync(temporaryFolder())
-  const messages = install()
+  const messages = install(...options)
   rmSync(join(project, 'node_modules'), { recursive: true })
   run('npm', ['ci', ...NPM_OPTIONS])
   return messages
@@ -79,6 +79,25 @@ describe('scripts/install.mjs', function () {
     const { status, stderr } = spawnSync(process.execPath, [SCRIPT], { cwd: ROOT, encoding: 'utf8' })
     assert.equal(status, 1)
     assert.match(stderr, /Run it in your own project/)
+  })
+})
+
+describe('scripts/install.mjs --czmq-only', function () {
+  this.timeout(600_000)
+  const readDependencies = () => JSON.parse(readFileSync(join(project, 'package.json'), 'utf8')).dependencies
+  before(() => void createProject('', '--czmq-only'))
+
+  it('installs only czmq and its native package', () => {
+    assert.deepEqual(Object.keys(readDependencies()), ['czmq'])
+    assert.deepEqual(readdirSync(join(project, 'node_modules/@czmq')), [NATIVE])
+    assert.equal(readInfo().patched, true)
+  })
+
+  it('updates the other packages that the project already has', () => {
+    run('npm', ['pkg', 'set', 'dependencies.@czmq/remote=file:czmq-tarballs/old.tgz'])
+    install('--czmq-only')
+    assert.deepEqual(Object.keys(readDependencies()), ['@czmq/remote', 'czmq'])
+    assert.match(run('node_modules/.bin/czmq-remote', ['--help']), /Usage: czmq-remote/)
   })
 })
 

@@ -1,0 +1,3 @@
+# Hosted runners that are newer than actionlint's own list
+self-hosted-runner:
+  labels: [ubuntu-26.04, ubuntu-26.04-arm, xcode-27]

@@ -4,6 +4,7 @@
 
 import { ConfigurationError } from '../common/errors.ts'
 import { type CallContext, currentOrNone } from '../interface/call-context.ts'
+import { currentOwner } from '../interface/code-owner.ts'
 import { warnOfFailedDelivery } from '../protocol/delivery-warning.ts'
 import { isBuiltIn } from '../session/call-target.ts'
 import { overrideMethod } from '../session/streams/override-method.ts'
@@ -19,8 +20,10 @@ interface HookWriter {
   readonly user: string | undefined
 }
 
-/** What has last changed a value, or has tried to. */
-type Writer = 'method' | HookWriter
+/** What has last changed a value. `refused` stands for a method that has tried to. */
+type Writer = 'method' | 'refused' | HookWriter
+
+const NO_VALUES: ReadonlyMap<string, unknown> = new Map()
 
 const { get, has, set, delete: remove } = Map.prototype
 
@@ -71,8 +74,9 @@ class ValueGuard {
 
     if (context && this.#isUndeclared(context)) {
       // Without the record, the next call of a batch would run with a default in the place of this value
-      this.#record(key, 'method')
-      context.lateFailure ??= this.#refuse(context, describeMissingOption(context))
+      this.#record(key, 'refused')
+      const error = this.#refuse(context, describeMissingOption(context))
+      if (context.isAwaited) context.lateFailure ??= error
       return false
     }
 
@@ -90,17 +94,24 @@ class ValueGuard {
   }
 
   /**
-   * Returns the map from which the running call reads a key.
+   * Returns the map from which the running call reads a key. If the call must not read a value that is right in
+   * this session, it gets the value, and fails later. Throwing in a callback would end the process.
    *
-   * @throws {@link ConfigurationError} if the call must not read it.
+   * @throws {@link ConfigurationError} if a method would otherwise continue with a wrong value.
    */
   findSource(key: string): ReadonlyMap<string, unknown> {
     const writer = this.#writers?.get(key)
     const context = writer && this.#findCall()
     if (!writer || !context || !this.#isUndeclared(context)) return this.#values
-    if (writer !== 'method') return this.#findHookSource(key, writer, context)
-    if (context.stage !== 'method' || context.isOver) return this.#values
-    throw this.#refuse(context, describeMissingOption(context))
+    if (typeof writer === 'object') return this.#findHookSource(key, writer, context)
+    if (!isMethodCode(context) || context.isOver) return this.#values
+
+    // An `abort` listener runs as the code that aborts, so it may be a hook's. Its call has failed anyway
+    if (context.abortReason && writer === 'method') return this.#values
+    const error = this.#refuse(context, describeMissingOption(context))
+    if (writer === 'refused' && !context.abortReason) throw error
+    context.lateFailure ??= error
+    return this.#values
   }
 
   #findHookSource(key: string, writer: HookWriter, context: CallContext): ReadonlyMap<string, unknown> {
@@ -110,7 +121,12 @@ class ValueGuard {
     // Another token alone proves nothing: contexts renew tokens, and send them to services that ignore them
     if (writer.user === undefined || writer.user === context.user?.name) return this.#values
     if (context.isOver || !has.call(this.#values, key)) return this.#values
-    throw this.#refuse(context, describeOtherUser(context))
+
+    const error = this.#refuse(context, describeOtherUser(context))
+    // A hook before `next()` must not continue, because it would overwrite the other user's value
+    if (!context.abortReason && (context.stage === 'before' || isMethodCode(context))) throw error
+    context.lateFailure ??= error
+    return NO_VALUES
   }
 
   /** Returns the running call, unless it is another session's, as when it calls a listener of this one. */
@@ -132,10 +148,15 @@ class ValueGuard {
 
   /** Creates the error for a call. Also warns if no caller waits for that call's outcome. */
   #refuse(context: CallContext, message: string): ConfigurationError {
-    const warning = { code: 'CZMQ_REMOTE_NO_SESSIONS', text: 'A session value was refused' } as const
+    const warning = { code: 'CZMQ_REMOTE_NO_SESSIONS', text: 'A call must not use a session value' } as const
     if (!context.isAwaited) warnOfFailedDelivery(this.#provider, warning, message)
     return new ConfigurationError(message)
   }
+}
+
+function isMethodCode({ stage }: CallContext): boolean {
+  const owner = currentOwner()
+  return stage === 'wrapped' ? owner === 'generator' : stage === 'method' && owner !== 'hook'
 }
 
 function identifyHook({ caller: { token }, user }: CallContext): HookWriter {

@@ -82,6 +82,21 @@ describe("a hook's value in a session that several users share", () => {
     assert.equal(await as('ada2').read(), 'ada1')
   })
 
+  it("is hidden from another user's hook that runs beside the method, and fails that call", async () => {
+    const seen: unknown[] = []
+    const { as, gates } = await serve(({ method, context: { session, user } }, next) => {
+      if (method === 'read') session.set('account', user?.name)
+      else process.nextTick(() => seen.push(session.get('account')))
+      return next()
+    }, VALIDATED)
+    await as('ada1').read()
+    const refused = assert.rejects(async () => as('bob').readLater(), REFUSAL)
+    await until(() => seen.length > 0)
+    gates[0]?.()
+    await refused
+    assert.deepEqual(seen, [undefined])
+  })
+
   it("is kept for each user if the key has the user's name", async () => {
     const { as } = await serve(({ context: { session, user } }, next) => {
       const key = `calls of ${user?.name}`

@@ -34,11 +34,15 @@ const SHOP = {
   storeLater: () => setImmediate().then(store),
   storeInCallback: () => new Promise((resolve) => process.nextTick(() => resolve(store()))),
   readLater: () => setImmediate().then(read),
+  readInCallback: () => new Promise((resolve) => process.nextTick(() => resolve(read()))),
   async *storeInStream() {
     yield store()
   },
   async *readInStream() {
     yield read()
+  },
+  async *readInStreamCallback() {
+    yield await new Promise((resolve) => process.nextTick(() => resolve(read())))
   },
   till: () => expose({ store, read, drawer: async () => expose({ store }) }),
 }
@@ -103,7 +107,9 @@ describe('an interface that does not declare sessions', () => {
     has: (shop) => shop.has(),
     getOrInsert: (shop) => shop.insert(),
     'an asynchronous method': (shop) => shop.readLater(),
+    'a callback': (shop) => shop.readInCallback(),
     'a generator': (shop) => collect(shop.readInStream()),
+    "a generator's callback": (shop) => collect(shop.readInStreamCallback()),
     'a returned object': (shop) => shop.till().read(),
   }
   for (const [way, readWith] of Object.entries(READS))
@@ -141,14 +147,22 @@ describe('an interface that does not declare sessions', () => {
     const seen: unknown[] = []
     daemon.use(async ({ method }, next) => {
       seen.push(read())
-      await Promise.try(next).catch(() => seen.push('failed'))
+      await next()
       seen.push(read())
       if (method === 'has') store()
     })
     await shop.size()
-    await shop.readLater()
-    assert.deepEqual(seen, ['EUR', 'EUR', 'EUR', 'failed', 'EUR'])
+    await assert.rejects(async () => shop.readLater(), REFUSAL)
+    assert.deepEqual(seen, ['EUR', 'EUR', 'EUR', 'EUR'])
     await assert.rejects(async () => shop.has(), REFUSAL)
+  })
+
+  it("warns if a one-way call's callback reads another interface's value", async () => {
+    const { login, shop } = await serve()
+    await login.store()
+    oneway(shop).readInCallback()
+    await until(() => warnings.length > 0)
+    assert.match(warnings.join(), /com\.foo\.shop uses session values/)
   })
 
   it('throws nothing after its call has ended', async () => {

@@ -91,9 +91,9 @@ describe('instances of a service class', () => {
         if (!isQueued) await ping(connect())
         oneway(stock).count()
         assert.equal(await connect().count(), 2)
-        if (first !== 'none') await assert.rejects(async () => stock.count(), SessionExpired)
+        await assert.rejects(async () => stock.count(), SessionExpired)
         assert.equal(await stock.count(), 3)
-        assert.equal(warnings.length, first === 'none' ? 0 : 1, warnings.join())
+        assert.equal(warnings.length, 1, warnings.join())
       })
 
   it('cause their warning even after a lost one-way call has caused one', async () => {

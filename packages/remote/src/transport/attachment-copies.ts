@@ -10,6 +10,37 @@ const MIN_REMEMBERED_BYTES = 16_384
 /** The large attachments that the program cannot change. An `'exclusive'` one belongs to a single message. */
 const detached = new WeakMap<Uint8Array, 'exclusive' | 'shared'>()
 
+/** The memory of large copies that were made before encoding. The encoder creates its own views of it. */
+const copiedMemory = new WeakSet<ArrayBufferLike>()
+
+/** Declares that a value is a new copy, which the program cannot change. Returns the value. */
+export function markCopied<Bytes extends ArrayBufferView | ArrayBuffer>(bytes: Bytes): Bytes {
+  const memory: ArrayBufferLike = ArrayBuffer.isView(bytes) ? bytes.buffer : bytes
+  // A pooled buffer shares its memory with those of the program
+  if (bytes.byteLength >= MIN_REMEMBERED_BYTES && bytes.byteLength === memory.byteLength)
+    copiedMemory.add(memory)
+  return bytes
+}
+
+/** The copies that encoding a call has made of its large attachments. Its arguments can be kept without a second. */
+export class SentCopies {
+  readonly #copies = new Map<ArrayBufferLike, { original: Uint8Array; copy: Uint8Array }>()
+
+  constructor(originals: readonly Uint8Array[], copies: readonly Uint8Array[]) {
+    for (const [index, original] of originals.entries()) {
+      const copy = copies[index]
+      if (copy && detached.get(copy) === 'exclusive') this.#copies.set(original.buffer, { original, copy })
+    }
+  }
+
+  /** Returns the memory that has a copy of these bytes, if there is one. It is then no longer freed early. */
+  share({ buffer, byteOffset, byteLength }: ArrayBufferView): ArrayBuffer | undefined {
+    const { original, copy } = this.#copies.get(buffer) ?? {}
+    if (!copy || original?.byteOffset !== byteOffset || original.byteLength !== byteLength) return undefined
+    return markShared(copy).buffer as ArrayBuffer
+  }
+}
+
 /**
  * Replaces a message's attachments by copies, in place, because the program may reuse them while the message
  * waits. A large one is copied only once.
@@ -27,7 +58,7 @@ export function detachAttachments(frames: Frame[]): Frame[] {
 /** Returns a copy of an attachment, unless the program is known to be unable to change it. */
 export function detach(frame: Uint8Array): Uint8Array {
   if (frame.length < MIN_REMEMBERED_BYTES) return Buffer.from(frame)
-  if (detached.has(frame)) return frame
+  if (detached.has(frame) || copiedMemory.has(frame.buffer)) return frame
   // A pooled buffer could not be freed
   const copy = Buffer.allocUnsafeSlow(frame.length)
   copy.set(frame)

@@ -10,6 +10,8 @@
  * because it is a prompt or a question. Empty lines and lines that start with `#` are comments.
  */
 
+import { splitTranscriptLines } from './transcript-lines.ts'
+
 /** One typed input, and the device's response. */
 export interface Step {
   /** The typed text including its return; null for the first step of a session. */
@@ -50,13 +52,13 @@ export class TranscriptWriter {
   }
 
   title(text: string): string {
-    return `${this.#finish()}${TITLE_PREFIX}${escapeText(text)}\n`
+    return `${this.finish()}${TITLE_PREFIX}${escapeText(text)}\n`
   }
 
   /** Formats received text. Its lines are marked with `<` if output was expected, and with `*` if not. */
   received(text: string, isOutputExpected: boolean): string {
     const mark = isOutputExpected ? '<' : '*'
-    const end = mark === this.#mark ? '' : this.#finish()
+    const end = mark === this.#mark ? '' : this.finish()
     this.#mark = mark
     return end + this.#formatReceived(text)
   }
@@ -71,11 +73,11 @@ export class TranscriptWriter {
 
   typed(text: string): string {
     const line = text.endsWith('\r') ? escapeText(text.slice(0, -1)) : `${escapeText(text)}${NO_RETURN}`
-    return `${this.#finish()}${this.#time()}> ${line}\n`
+    return `${this.finish()}${this.#time()}> ${line}\n`
   }
 
   ended(status?: number): string {
-    return `${this.#finish()}${END_LINE}\n${status === undefined ? '' : `${STATUS_PREFIX}${status}\n`}`
+    return `${this.finish()}${END_LINE}\n${status === undefined ? '' : `${STATUS_PREFIX}${status}\n`}`
   }
 
   #formatLine(line: string): string {
@@ -97,7 +99,8 @@ export class TranscriptWriter {
     return `${start}\n`
   }
 
-  #finish(): string {
+  /** Ends the received text, so that the next mark or title begins a line. */
+  finish(): string {
     const rest = this.#formatText(this.#rest)
     const end = this.#position === null ? '' : this.#formatBreak()
     this.#rest = ''
@@ -115,7 +118,7 @@ export function parseTranscript(text: string): Step[][] {
   const sessions: Draft[][] = []
   const current = () => sessions.at(-1) ?? beginSession(sessions)
 
-  for (const [index, line] of text.split(/\r?\n/).entries()) {
+  for (const [index, line] of splitTranscriptLines(text)) {
     if (line.trim() === '' || line.startsWith('#')) continue
     const [, mark, content = ''] = /^(?:[\d:.]+ )?([<>*])(?: (.*))?$/s.exec(line) ?? []
     const last = current().at(-1)

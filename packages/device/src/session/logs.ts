@@ -19,6 +19,23 @@ const MAX_INTERLEAVED_LOGS = 10
 const STORED_TEXT_COMMAND =
   /log|\b(more|type|cat|zcat|less|head|tail|e?grep|file|show-tech|tech\S*|diag\S*|debug\S*|trace\S*|hist\S*|event\S*|alarm\S*|crash\S*|\S*dump|context|archive|\S*buffer|messages|report|banner)\b|\w:\S|\.txt\b|\| *(i|b|s|match)/i
 
+/** Matches the line with which syslogd announces a message on a terminal. The message is the next line. */
+const SYSLOGD_HEADER = /^Message from syslogd@\S+ at .* \.\.\. *$/
+/** Further log messages. They are removed only from a configuration, because other output may have such lines. */
+const LOGS_IN_CONFIGURATION = [
+  // Debug messages of IOS
+  /^(\d+: )?[*.]?[A-Z][a-z]{2} +\d+ (\d{4} )?\d\d:\d\d:\d\d(\.\d+)?( [A-Z]{2,5})?: /,
+  // Switches that name the severity with a letter, as in %AAA-I-CONNECT
+  /^\d\d-[A-Z][a-z]{2}-\d{4} \d\d:\d\d:\d\d :?%\w+-[A-Z]-\w/,
+  // NX-OS
+  /^\d{4} [A-Z][a-z]{2} +\d+ [\d:.]+ \S+ %\$ VDC-\d+ %\$ /,
+  // RouterOS
+  /^([\d:]{8} )?echo: [a-z\d-]+(,[a-z\d-]+)+ /,
+  // FRRouting
+  /^\d{4}[/-]\d\d[/-]\d\d [\d:.]{8,} (\[[A-Z]+\] \w+: |[A-Z\d]+: \[\w{5}-\w{5}\])/,
+  SYSLOGD_HEADER,
+]
+
 /** The line at which a device may be waiting for input. */
 export interface LastLine {
   readonly text: string
@@ -71,6 +88,21 @@ export function removeLogs(
   const found = new Set<number>()
   for (const [index, line] of output.entries())
     if (isLog(line, logs) && found.add(index).size > MAX_INTERLEAVED_LOGS) return output
+  return removeLines(output, found)
+}
+
+/** Removes all log messages from a configuration, whichever command has shown it. */
+export function removeLogsFromConfiguration(text: string, logs: readonly RegExp[]): string {
+  const lines = text.split('\n')
+  const patterns = [...logs, ...LOGS_IN_CONFIGURATION]
+  const found = new Set<number>()
+  for (const [index, line] of lines.entries())
+    if (isLog(line, patterns) || SYSLOGD_HEADER.test(lines[index - 1] ?? '')) found.add(index)
+  return removeLines(lines, found).join('\n')
+}
+
+/** Removes the lines with these indexes, and an empty line before each. Banners keep their text. */
+function removeLines(output: readonly string[], found: Set<number>): readonly string[] {
   if (found.size === 0) return output
   for (const index of findBannerLines(output)) found.delete(index)
   return output.filter((line, index) => !found.has(index) && !(line === '' && found.has(index + 1)))

@@ -2,6 +2,7 @@
 
 import { quoteForShell as quote } from '../common/text.ts'
 import { SET_UTF8_LOCALE } from '../target/locale.ts'
+import { REPORT_PIPES } from './held-output.ts'
 import { buildPrefixLines } from './startup-files.ts'
 import type { Variable } from './variables.ts'
 
@@ -66,6 +67,7 @@ export function buildScript(
     ...env.map((each) => `export ${each.name}=${quote('secret' in each ? each.secret : each.value)} || exit`),
     ...(isUtf8 && !env.some(({ name }) => name === 'LC_CTYPE') ? [SET_UTF8_LOCALE.posix] : []),
     ...buildPrefixLines(shell, { names: env.map(({ name }) => name), hasCwd: cwd !== undefined }),
+    REPORT_PIPES,
     `echo ${mark}open; echo ${mark}open >&2`,
     `exec ${quote(shell)} -c "$1"${quote(command)})`,
     'status=$? tries=60',

@@ -233,6 +233,30 @@ describeWithHost('exec() on a host', (server) => {
       equal(warnings.length, warningCount)
     })
 
+  for (const [command, user, sudo] of [
+    ['nohup ./job &', 'ada', false],
+    ['nohup ./job >log &', 'ada', true],
+    ['setsid -f ./job', 'single', false],
+    ['(./job | cat >log) &', 'zsh', false],
+  ] as const)
+    itInTurn(`lets the job of "${command}" print after the device is closed, as ${user}`, async (way) => {
+      const host = connect(way, user)
+      const cwd = (await host.exec('mktemp -d "$HOME/job-XXXXXX"')).text
+      // The job prints more than a pipe holds
+      const job = LATE_JOB.replace('echo late output', 'set -e; seq 50000; seq 50000 >&2')
+      writeFileSync(`${cwd}/job`, job, { mode: 0o755 })
+      const warnings = await captureWarnings(() => host.exec(command, { cwd, sudo }))
+      await host.close()
+      writeFileSync(`${cwd}/go`, '')
+      doesNotMatch(warnings.join(), /may end it/)
+      await untilExists(`${cwd}/done`)
+    })
+
+  itInTurn('warns if it cannot read the output that a job has kept', async (way) => {
+    const warnings = await captureWarnings(() => connect(way).exec('sleep 5 &', { sudo: 'postgres' }))
+    match(warnings.join(), /may end it/)
+  })
+
   for (const [shell, user] of Object.entries({ bash: 'ada', zsh: 'zsh', fish: 'fish', tcsh: 'tcsh' }))
     it(`keeps a job's later output with the remedy of CZMQ_DEVICE_OPEN_OUTPUT in ${shell}`, async () => {
       const cwd = `${server.homeOf(user)}/jobs`

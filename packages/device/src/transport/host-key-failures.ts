@@ -7,6 +7,12 @@ export function findUnwritableKnownHosts(messages: string): string | undefined {
   return /Failed to add the host to the list of known hosts \((.*)\)/.exec(messages)?.[1]
 }
 
+/** Returns the message for a key that must be known, and is in none of the files that were read. */
+export function describeUnknownKey({ hop }: Circumstances, files: readonly string[] = []): string {
+  const read = files.length === 0 ? '' : ` These files were read: ${files.join(', ')}`
+  return `The host key of ${hop} is not known. Add it to known_hosts, or set hostKey to 'new' or its fingerprint.${read}`
+}
+
 /** Creates the error for a new key that cannot be stored. Each later login would accept any key. */
 export function unstoredKeyError(file: string, about: Circumstances): HostKeyRefused {
   return new HostKeyRefused(

@@ -1,4 +1,5 @@
 import { deepEqual } from 'node:assert/strict'
+import { homedir } from 'node:os'
 import type { Entry, Place } from '../../src/index.ts'
 import { useInventoryFolder } from '../bed/inventories.ts'
 
@@ -22,6 +23,8 @@ describe("an inventory's check of host keys", () => {
       '-o StrictHostKeyChecking=no -o UserKnownHostsFile=/keys',
       '-o UserKnownHostsFile=/dev/null',
       '-o UserKnownHostsFile=none',
+      '-o StrictHostKeyChecking=yes -o "UserKnownHostsFile=/keys ~/more"',
+      '-o StrictHostKeyChecking=yes -o "UserKnownHostsFile=/dev/null /keys"',
     )
     deepEqual(checksOf(await read(files)), [
       ['known', undefined],
@@ -30,12 +33,19 @@ describe("an inventory's check of host keys", () => {
       [undefined, undefined],
       [undefined, undefined],
       [undefined, undefined],
+      ['known', ['/keys', `${homedir()}/more`]],
+      ['known', '/keys'],
     ])
   })
 
   const cases: readonly (readonly [plugin: string, options: string, expected: unknown[]])[] = [
     ['netmiko', 'ssh_strict: true', ['known', undefined]],
     ['netmiko', 'ssh_strict: True, alt_key_file: /keys', ['known', '/keys']],
+    [
+      'netmiko',
+      'ssh_strict: true, alt_key_file: /keys, system_host_keys: true',
+      ['known', ['/keys', `${homedir()}/.ssh/known_hosts`]],
+    ],
     ['netmiko', 'ssh_strict: false, alt_key_file: /keys', [undefined, undefined]],
     ['scrapli', 'auth_strict_key: true, ssh_known_hosts_file: /keys', ['known', '/keys']],
     ['scrapli', 'auth_strict_key: true, ssh_known_hosts_file: true', ['known', undefined]],

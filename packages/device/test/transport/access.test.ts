@@ -1,5 +1,6 @@
-import { deepEqual, equal, match, rejects } from 'node:assert/strict'
+import { deepEqual, equal, match, rejects, throws } from 'node:assert/strict'
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { device, type Place, type Target } from '../../src/index.ts'
 import { type PasswordServer, startPasswordServer } from '../bed/passwords.ts'
@@ -56,6 +57,21 @@ describeNeeding(SSH_LOGIN, "a device's password", () => {
       await rejects(logIn(place({ transport })), REFUSED)
       await rejects(logIn(place({ transport, url: urlOf(other) })), { ...REFUSED, changed: true })
       deepEqual([target.attempts, other.attempts], [['byron', 'byron'], []])
+    })
+
+    it(`is sent if any file of knownHosts has the key, and else the error names the files (${transport})`, async () => {
+      const files = [join(folder(), 'other keys'), knownHosts()]
+      const strict = place({ transport, hostKey: 'known', knownHosts: files })
+      await rejects(logIn(strict), {
+        ...REFUSED,
+        message: new RegExp(`read: ${RegExp.escape(files.join(', '))}`),
+      })
+      await rejects(logIn(place({ transport })), SENT)
+      await rejects(logIn(strict), SENT)
+      throws(() => device({ ...strict, knownHosts: [] }), {
+        name: 'InvalidUrl',
+        message: /at least one path/,
+      })
     })
 
     it(`is not sent to a jump host (${transport})`, async () => {

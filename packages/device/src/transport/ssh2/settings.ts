@@ -108,7 +108,7 @@ function defaultSettings({
     identities: identity === undefined ? own : [expandHome(identity)],
     isIdentitiesOnly: identity !== undefined,
     agent: resolveAgentSocket('SSH_AUTH_SOCK'),
-    knownHosts: [expandHome(knownHosts ?? '~/.ssh/known_hosts')],
+    knownHosts: [knownHosts ?? '~/.ssh/known_hosts'].flat().map(expandHome),
     globalKnownHosts: [],
     isStrict: hostKey === 'known',
     isHashed: false,

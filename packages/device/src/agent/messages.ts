@@ -1,5 +1,5 @@
 import type { BackupOptions } from '../device/backup.ts'
-import type { Caller } from '../device/continuity.ts'
+import type { Caller } from '../device/caller.ts'
 import type { CommandOptions, ConfigureOptions } from '../device/options.ts'
 import type { ReplyParts } from '../device/reply.ts'
 import { isSessionState } from '../device/session-state.ts'

@@ -2,6 +2,7 @@ import { createInterface } from 'node:readline'
 import type { Device } from '../device/device.ts'
 import type { CommandOptions } from '../device/options.ts'
 import { toDeviceError } from '../inventory/run.ts'
+import { ConnectionLost, type DeviceError } from '../target/errors.ts'
 import { type DeviceFlags, loadInventory } from './devices.ts'
 import {
   interruptBy,
@@ -49,25 +50,28 @@ async function runLines(device: Device, answers: Answers): Promise<void> {
   interruption.addEventListener('abort', () => lines.close())
   if (isTyped) lines.prompt()
   for await (const line of lines) {
-    if (line.trim() !== '') await runLine(device, line, answers)
-    // The device may have closed the session, for example after "exit"
-    if (interruption.aborted || (isTyped && device.mode === null)) break
+    const error = line.trim() === '' ? undefined : await runLine(device, line, answers)
+    // The device may have closed the session, for example after "exit", or a script may have ended its shell
+    const isOver = device.mode === null || error instanceof ConnectionLost
+    if (interruption.aborted || (isTyped && isOver)) break
     if (isTyped) lines.prompt()
   }
   lines.close()
 }
 
-async function runLine(device: Device, command: string, answers: Answers): Promise<void> {
+/** Runs a command, and prints its result. Resolves to the error if the call has rejected. */
+async function runLine(device: Device, command: string, answers: Answers): Promise<DeviceError | undefined> {
   const { name } = device
   const outcome = await device.run(command, { signal: interruption, ...(answers && { answers }) }).then(
-    (value) => ({ device: name, value }),
+    (value) => ({ device: name, value, error: undefined }),
     (cause) => ({ device: name, error: toDeviceError(cause, name) }),
   )
-  if (interruption.aborted) return
+  if (interruption.aborted) return undefined
   const result = toReplyResult(outcome, {})
   if (result.failure === null) await print(result.text === '' ? '' : `${result.text}\n`)
   else {
     printDiagnostic(formatFailures([result]))
     markFailure()
   }
+  return outcome.error
 }

@@ -79,7 +79,32 @@ describe('callers that share a session', () => {
     equal((await run((own) => own('version')))?.error?.name, 'ConnectionLost')
     equal((await run((own) => own('version')))?.error, undefined)
     await rejects(r1('where'), { name: 'ConnectionLost', delivered: false, message: /r1\(config\)#/ })
+    await r1.open()
     equal(await r1('where'), 'at r1> now')
+  })
+
+  it('stay refused while other callers open and close the session', async () => {
+    await r1.enter('config')
+    await hangUp()
+    await rejects(r1('where'), { name: 'ConnectionLost' })
+    equal((await run((own) => own.open().then(() => own('where'))))?.value, 'at r1> now')
+    await rejects(r1('where'), { name: 'ConnectionLost', delivered: false })
+  })
+
+  it("stay refused within a run's function", async () => {
+    await r1.enter('config')
+    await hangUp()
+    const outcome = await run((own) => own('where').catch(() => own('where')))
+    equal(outcome?.error?.name, 'ConnectionLost')
+  })
+
+  it('go on by themselves if they are polls', async () => {
+    await r1.enter('config')
+    await hangUp()
+    const seen = []
+    for await (const { value, error } of inventory.poll('where', { every: 1 }))
+      if (seen.push(error?.name ?? value?.text) === 2) break
+    deepEqual(seen, ['ConnectionLost', 'at r1> now'])
   })
 
   it('get their mode back, or learn of its loss, if another caller closes the session', async () => {
@@ -106,6 +131,8 @@ describe('callers that share a session', () => {
     await hangUp()
     onEnable = ({ say }) => say('% Access denied\r\n')
     await rejects(r1('where'), { delivered: false, message: /which lost the mode privileged/ })
+    await rejects(r1('where'), { name: 'ConnectionLost', message: /which lost the mode privileged/ })
+    await r1.open()
     equal(await r1('where'), 'at r1> now')
   })
 })

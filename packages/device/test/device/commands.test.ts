@@ -89,6 +89,7 @@ describeWith('sshd', HAS_SSHD, 'commands on a host', () => {
     await host('variable=1')
     await rejects(host('cat', { timeout: 300 }), Timeout)
     await rejects(host('echo $variable'), { name: 'ConnectionLost', delivered: false })
+    await host.open()
     equal(await host('echo $variable'), '')
     await rejects(host('cat', { signal: AbortSignal.timeout(300) }), { name: 'Cancelled' })
     equal(await host('echo b'), 'b')

@@ -38,7 +38,10 @@ describe('after a session has ended', () => {
         await host('configure terminal')
         await hangUp()
         await rejects(host('reload'), { name: 'ConnectionLost', delivered: false, message: /r1\(config\)#/ })
+        for (const call of [() => host('reload'), () => host.run('reload'), () => host.detect()])
+          await rejects(call, { name: 'ConnectionLost', delivered: false, message: /r1\(config\)#/ })
         equal(typed.includes('reload'), false)
+        await host.open()
         await host('show clock')
       }))
 
@@ -50,6 +53,7 @@ describe('after a session has ended', () => {
       await host('export KEPT=1')
       await rejects(host('cat', { timeout: 50 }), { name: 'Timeout' })
       await rejects(host('env'), LOST_VARIABLES)
+      await host.open()
       equal(await host('echo "[$KEPT]"'), '[]')
 
       await host('KEPT=2')
@@ -67,7 +71,64 @@ describe('after a session has ended', () => {
     await host('KEPT=1')
     await rejects(host('cat', { timeout: 50 }), { name: 'Timeout' })
     await rejects(host('pwd'), { ...LOST_VARIABLES, message: /lost the shell's variables and directory\./ })
+    await host.open()
     equal(await host('pwd'), home)
+  })
+
+  const remedies: Record<string, (host: Device) => Promise<void>> = {
+    'open()': (host) => host.open(),
+    'enter()': (host) => host.enter('exec'),
+    'close()': (host) => host.close(),
+  }
+  for (const [name, accept] of Object.entries(remedies))
+    itNeeding(['script'], `every command is refused until ${name}`, async () => {
+      await using host = device('local:///bin/sh')
+      await host('export KEPT=1')
+      await rejects(host('cat', { timeout: 50 }), { name: 'Timeout' })
+      for (let count = 0; count < 3; count++) {
+        await rejects(host('true'), { ...LOST_VARIABLES, message: /until open\(\), enter\(\) or close\(\)/ })
+        equal((await host.exec('echo own')).text, 'own')
+      }
+      await accept(host)
+      equal(await host('echo "[$KEPT]"'), '[]')
+    })
+
+  itNeeding(['script'], 'every command is refused if the directory no longer exists', async () => {
+    await using host = device('local:///bin/sh')
+    await host(`mkdir ${folder()}/gone`)
+    await host(`cd ${folder()}/gone`)
+    await host(`rmdir ${folder()}/gone`)
+    await rejects(host('cat', { timeout: 50 }), { name: 'Timeout' })
+    for (const command of ['true', 'pwd'])
+      await rejects(host(command), { message: /lost the shell's directory/ })
+  })
+
+  itNeeding(['script'], 'a change of directory stays lost if its repetition times out', async () => {
+    await using host = device('local:///bin/sh')
+    const command = `cd "$(echo ${folder()})" && { mkdir once || cat; }`
+    await host(command)
+    for (let count = 0; count < 2; count++)
+      await rejects(host(command, { timeout: 200 }), { name: 'Timeout' })
+    await rejects(host('pwd'), { name: 'ConnectionLost', delivered: false })
+  })
+
+  itNeeding(['script'], 'a replay goes on after one refusal, as stored transcripts do', async () => {
+    const file = join(folder(), 'refused')
+    const loseDirectory = async (host: Device) => {
+      await host('cd "$(echo /usr)"')
+      await rejects(host('cat', { timeout: 50 }), { name: 'Timeout' })
+      await rejects(host('true'), { name: 'ConnectionLost' })
+    }
+    await using host = device('local:///bin/sh')
+    host.record(file)
+    await loseDirectory(host)
+    await host.open()
+    await host('echo later')
+    await host.close()
+
+    await using replayed = device(`replay://${file}`)
+    await loseDirectory(replayed)
+    equal(await replayed('echo later'), 'later')
   })
 
   itNeeding(['script'], 'open() accepts the loss of the variables', async () => {
@@ -162,11 +223,13 @@ describe("after a shell's session has been cut", () => {
   for (const [commands, next, message] of losses)
     itNeeding(
       ['script'],
-      `${JSON.stringify(next)} fails once after ${JSON.stringify(commands)}`,
+      `${JSON.stringify(next)} fails until open() after ${JSON.stringify(commands)}`,
       async () => {
         await using host = device('local:///bin/sh')
         await runAndCut(host, commands)
         await rejects(host(next), { name: 'ConnectionLost', delivered: false, message })
+        await rejects(host('echo next'), { name: 'ConnectionLost', delivered: false, message })
+        await host.open()
         equal(await host('echo next'), 'next')
       },
     )
@@ -224,6 +287,7 @@ describe("after a shell's session has been cut", () => {
     await runAndCut(host, ['A=$(echo b c)\necho $A'])
     await host('true')
     await rejects(host('echo $A'), { name: 'ConnectionLost', delivered: false, message: /variable A/ })
+    await host.open()
     equal(await host('echo "[$A]"'), '[]')
   })
 

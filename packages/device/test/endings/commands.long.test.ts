@@ -154,7 +154,7 @@ describeMatrix('commands', (scenario) => {
   })
 
   scenario(
-    'run in their directory, or fail once, after another agent has taken over',
+    'run in their directory, or fail until open(), after another agent has taken over',
     ['agent'],
     async (cell) => {
       const host = await cell.createDevice()
@@ -168,12 +168,14 @@ describeMatrix('commands', (scenario) => {
       await other('true')
       const { delivered, message } = await failureOf(host(`touch ${cell.far}/sent`), 'ConnectionLost')
       deepEqual([delivered, /variables/.test(message), existsSync(`${cell.far}/sent`)], [false, true, false])
+      await failureOf(host('true'), 'ConnectionLost')
+      await host.open()
       equal(await host('echo "[$A]"'), '[]')
     },
   )
 
   scenario(
-    'fail once if the agent has stopped during a command, and the variables are lost',
+    'fail if the agent has stopped during a command, and the variables are lost',
     ['agent'],
     async (cell) => {
       const host = await cell.createDevice()
@@ -185,7 +187,7 @@ describeMatrix('commands', (scenario) => {
     },
   )
 
-  scenario('fail once if the reading of facts has found their directory lost', ['agent'], async (cell) => {
+  scenario('fail if the reading of facts has found their directory lost', ['agent'], async (cell) => {
     let reads = 0
     const facts = async (own: Device) => ({ name: await own('uname').finally(() => reads++) })
     const host = await cell.createDevice('linux', { facts, every: 50 })

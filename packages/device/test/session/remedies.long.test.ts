@@ -51,6 +51,7 @@ describeNeeding(
         await withInnerShell(shell, async (local) => {
           await local.host.run(script)
           advice = await local.host('true').catch(String)
+          await local.host.open()
           equal(await isInOuterShell(local), true)
         })
         match(advice, /has ended an inner shell/)

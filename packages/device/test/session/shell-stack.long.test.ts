@@ -30,6 +30,7 @@ describeNeeding(PROGRAMS, 'a script ends with its inner shell:', () => {
           await each(inner)
           equal(await each('echo first\ntest -d / && exit 0\necho second'), 'first')
           await rejects(each('echo $level'), LOST_SHELL)
+          await each.open()
           equal(await each('echo $level'), 'outer')
         }
         await check(host)
@@ -63,7 +64,10 @@ describeNeeding(PROGRAMS, 'a script ends with its inner shell:', () => {
       withShell('dash', {}, async ({ host }) => {
         await host('level=outer\nbash\nlevel=inner')
         equal((await host.run(script)).text, text)
-        if (isLost) await rejects(host('true'), LOST_SHELL)
+        if (isLost) {
+          for (const command of ['true', 'id']) await rejects(host(command), LOST_SHELL)
+          await host.open()
+        }
         await host('true')
       }))
 
@@ -72,6 +76,7 @@ describeNeeding(PROGRAMS, 'a script ends with its inner shell:', () => {
       await host('level=outer')
       await rejects(host.run('dash\ntrue && exit\ntouch ran'), /exit on a line of its own/)
       await rejects(host('touch ran'), LOST_SHELL)
+      await host.open()
       equal(await host('dash\ntrue\nexit\ntest ! -e ran && echo $level'), 'outer')
     }))
 
@@ -107,7 +112,8 @@ describeNeeding(PROGRAMS, 'a script ends with its inner shell:', () => {
     const { host, stop } = await startAgentFor({ url: 'local:///usr/bin/env dash', driver: 'linux' })
     try {
       await host('dash\ntrue && exit 0')
-      await rejects(host('true'), LOST_SHELL)
+      for (const command of ['true', 'id']) await rejects(host(command), LOST_SHELL)
+      await host.open()
       equal(await host('echo on'), 'on')
     } finally {
       await stop()

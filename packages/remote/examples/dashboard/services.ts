@@ -62,7 +62,11 @@ const positive: Schema<number> = {
 
 const files = {
   compress: (bytes: Uint8Array) => gzipSync(bytes),
-  digest: (bytes: Uint8Array) => createHash('sha256').update(bytes).digest('hex'),
+  describe: (name: string, bytes: Uint8Array, algorithm = 'sha256') => ({
+    name,
+    size: bytes.length,
+    digest: createHash(algorithm).update(bytes).digest('hex'),
+  }),
 }
 
 export async function startServices(nameserver: string): Promise<AsyncDisposable> {
@@ -96,7 +100,7 @@ export async function startServices(nameserver: string): Promise<AsyncDisposable
   }
   const storage = await start('/shop/files/1', ['eu-west'], { metrics: false })
   const upload = { attachments: ['bytes', null] } as const
-  storage.provide('com.shop.files', files, { methods: { compress: upload, digest: upload } })
+  storage.provide('com.shop.files', files, { methods: { compress: upload, describe: upload } })
   const mail = await start('/shop/mail/1', ['us-east'])
   mail.provide('com.shop.mail', { send: (to: string, text: string) => `${to}: ${text}` })
   // This service accepts calls, but never replies

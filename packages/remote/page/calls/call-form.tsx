@@ -5,6 +5,7 @@ import type { MethodDescription } from '../../src/interface/introspection.ts'
 import { parametersOf } from '../../src/interface/parameters.ts'
 import { Text } from '../components/text.tsx'
 import { useDraft } from '../drafts.ts'
+import { FileInput } from './chosen-file.tsx'
 import { Curl } from './curl.tsx'
 import { Fields } from './fields.tsx'
 import { type Outcome, performCall } from './outcome.ts'
@@ -104,16 +105,12 @@ export function CallForm({ callee, name, method }: CallFormProps): VNode {
             />
           </label>
         )}
+        {/* biome-ignore lint/a11y/noLabelWithoutControl: FileInput is a control */}
         <label hidden={mode !== 'File'}>
           <span>
-            The file's content is sent as <Text>{fileArgument ?? 'the first argument'}</Text>
+            <Text>{describeUpload(fileArgument, names)}</Text>
           </span>
-          <input
-            type="file"
-            ref={(input) => showFile(input, file)}
-            required={mode === 'File'}
-            onChange={({ currentTarget }) => change({ file: currentTarget.files?.[0] ?? null })}
-          />
+          <FileInput file={file} isRequired={mode === 'File'} change={(chosen) => change({ file: chosen })} />
         </label>
         <div class="actions">
           <button type="submit" class="primary" aria-disabled={isRunning}>
@@ -135,19 +132,17 @@ function findFixedUploadParameter(
   method: MethodDescription | undefined,
   names: string[],
 ): string | undefined {
-  return names.length === 1 ? names[0] : findUploadParameter(method, names, new Set(names))
+  const name = findUploadParameter(method, names, new Set())
+  return name === findUploadParameter(method, names, new Set(names)) ? name : undefined
+}
+
+function describeUpload(fileArgument: string | undefined, names: string[]): string {
+  if (fileArgument === undefined && names.length > 0) return 'No argument is left that can take a file'
+  return `The file's content is sent as ${fileArgument ?? 'the first argument'}`
 }
 
 function hasSameArguments(one: Call, other: Call): boolean {
   return String(one.body) === String(other.body) && String(one.query) === String(other.query)
-}
-
-/** Puts a file that was chosen earlier into a new input. */
-function showFile(input: HTMLInputElement | null, file: File | null): void {
-  if (!input || !file || input.files?.length) return
-  const transfer = new DataTransfer()
-  transfer.items.add(file)
-  input.files = transfer.files
 }
 
 function kindOf(method: MethodDescription | undefined): string {

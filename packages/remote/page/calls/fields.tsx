@@ -38,6 +38,7 @@ export function Fields({ method, values, fileArgument, hiddenArgument, issues, c
               key={each.name}
               parameter={each}
               value={values.get(each.name) ?? ''}
+              getsFile={each.name === fileArgument}
               problems={problemsOf(each, position)}
               change={(value) => change(each.name, value)}
             />
@@ -63,13 +64,25 @@ function describeIssues(issues: Failure['issues'], parameters: Parameter[], posi
 interface FieldProps {
   parameter: Parameter
   value: string
+  /** Whether the argument gets the chosen file, for as long as its field is blank. */
+  getsFile: boolean
   problems: readonly string[]
   change(value: string): void
 }
 
-function Field({ parameter: { name, type, optional }, value, problems, change }: FieldProps): VNode {
+function Field({
+  parameter: { name, type, optional },
+  value,
+  getsFile,
+  problems,
+  change,
+}: FieldProps): VNode {
   const choices = choicesOf(type)
-  const hints = [!choices && Object.keys(type).length > 0 && formatType(type), optional && 'optional']
+  const hints = [
+    !choices && Object.keys(type).length > 0 && formatType(type),
+    optional && 'optional',
+    getsFile && 'gets the file if left blank',
+  ]
   const attributes = { 'data-argument': name, 'aria-invalid': problems.length > 0, value }
   return (
     // biome-ignore lint/a11y/noLabelWithoutControl: either branch is a control

@@ -1,6 +1,7 @@
 // Performs a call, and reports its progress.
 
 import { ApiError } from '../api.ts'
+import { hasChanged } from './chosen-file.tsx'
 import { createFailure, describeResponse, type Failure, markAsUncertain, parseFailure } from './failure.ts'
 import { type Call, send } from './request.ts'
 import { StreamTail } from './stream-tail.ts'
@@ -27,6 +28,8 @@ const READ_DELAY_MS = 50
 /** The interval at which the duration of a running call is updated. */
 const CLOCK_INTERVAL_MS = 250
 
+const FILE_CHANGED = 'The file has changed or was removed since you chose it. Choose it again.'
+
 type Report = (changes: Partial<Outcome>) => void
 
 /** Sends a call, and passes each new state to `changed`. Never rejects. */
@@ -45,7 +48,9 @@ export async function performCall(
 
   const clock = setInterval(() => report({}), CLOCK_INTERVAL_MS)
   try {
-    await readResponse(await send(call, signal), report)
+    if (call.body instanceof File && (await hasChanged(call.body, signal)))
+      report({ phase: 'failed', failure: createFailure(FILE_CHANGED) })
+    else await readResponse(await send(call, signal), report)
   } catch (error) {
     if (!signal.aborted) report({ phase: 'failed', failure: describeError(error, outcome) })
     else if (outcome.status !== undefined) report({ phase: 'stopped' })

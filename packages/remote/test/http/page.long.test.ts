@@ -219,6 +219,11 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
       await waitForText(page, selector, pattern)
       await checkAccessible(page)
     }
+    await page.goto(`${url}#/calls?interface=com.shop.files&method=describe`)
+    await page.locator('[data-argument=name]').fill('this test')
+    await (await page.$('input[type=file]'))?.uploadFile(import.meta.filename)
+    await submit()
+    await waitForText(page, '.result pre', /"name": "this test".*"digest": "[\da-f]{64}"/s)
     assert.deepEqual(errors, [])
     assert.equal((await fetch(`${url}call/org.czmq.device/open?name=core-1`, { method: 'POST' })).status, 403)
     example.process.kill('SIGTERM')

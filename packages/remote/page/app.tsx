@@ -54,7 +54,9 @@ function View({ route, feed }: { route: Route; feed: Feed }): VNode | null {
     )
   const { view, query } = route
   if (feed.reply === null)
-    return <p class="empty">{feed.error ? 'This view cannot be loaded at present.' : 'Loading…'}</p>
+    return (
+      <p class="empty">{feed.error || feed.isHeld ? 'This view cannot be loaded at present.' : 'Loading…'}</p>
+    )
   // The cast is safe, because the subject of the reply matches the route
   const replyOf = <Name extends keyof Views>(_: Name): Reply<Name> => feed.reply as Reply<Name>
   if (view === 'calls') return <Calls query={query} downCallees={replyOf('callees').view} />

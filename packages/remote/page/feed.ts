@@ -26,16 +26,23 @@ export interface Feed {
   /** The `Date.now()` at which the data was current; null if there is none. */
   readonly updatedAt: number | null
   readonly isPaused: boolean
+  /** Whether the page is paused without a snapshot, so that it has only its last reply. */
+  readonly isHeld: boolean
   togglePause(): void
   /** Sends a request at once, for example with a new key. */
   retry(): void
 }
 
-/** The state that the gateway keeps for a paused page. Its id is `new` until the gateway has assigned one. */
+/**
+ * The state that the gateway keeps for a paused page. Its id is `new` until the gateway has assigned one, and null
+ * if the gateway did not respond at that moment: a later snapshot would show other figures.
+ */
 interface Pause {
-  readonly snapshot: string
+  readonly snapshot: string | null
   readonly at: number | null
 }
+
+const HELD: Pause = { snapshot: null, at: null }
 
 function intervalAfter(reply: Reply<keyof Views> | null): number {
   return reply?.summary.states.checking ? FAST_POLL_INTERVAL_MS : POLL_INTERVAL_MS
@@ -45,17 +52,24 @@ export function useFeed(route: Route): Feed {
   const [pause, setPause] = useState<Pause | null>(null)
   const [attempt, setAttempt] = useState(0)
   const path = `dashboard/${PATHS[route.view]}?${searchOf({ ...route.query, snapshot: undefined })}`
-  const { value, error, latest } = usePolling<Reply<keyof Views>>({
-    path: pause ? `${path}&snapshot=${pause.snapshot}` : path,
+  const isHeld = pause?.snapshot === null
+  const polled = usePolling<Reply<keyof Views>>({
+    path: isHeld ? null : pause ? `${path}&snapshot=${pause.snapshot}` : path,
     subject: subjectOf(route),
     interval: pause ? undefined : intervalAfter,
     attempt,
   })
+  const { value, latest } = polled
+  const error = isHeld ? null : polled.error
 
   useEffect(() => {
     const snapshot = latest?.value.snapshot
     if (latest && snapshot && pause?.snapshot === 'new') setPause({ snapshot, at: latest.at })
   }, [latest])
+
+  useEffect(() => {
+    if (error && !needsKey(error) && pause?.snapshot === 'new') setPause(HELD)
+  }, [error])
 
   const updatedAt = pause?.at ?? latest?.at ?? null
   const isLate = useHasPassed(updatedAt === null ? null : updatedAt + MAX_AGE_MS)
@@ -67,7 +81,8 @@ export function useFeed(route: Route): Feed {
     isBehind: value !== null && latest?.path.replace(/&snapshot=[^&]*$/, '') !== path,
     updatedAt,
     isPaused: pause !== null,
-    togglePause: () => setPause(pause ? null : { snapshot: 'new', at: null }),
+    isHeld,
+    togglePause: () => setPause(pause ? null : error || isLate ? HELD : { snapshot: 'new', at: null }),
     retry: () => setAttempt(attempt + 1),
   }
 }

@@ -1,6 +1,6 @@
 // Formats numbers and strings for display.
 
-import { formatCount, formatDecimal, formatDuration, NONE } from '../src/http/dashboard/format.ts'
+import { formatCount, formatDecimal, formatDuration, formatSpan, NONE } from '../src/http/dashboard/format.ts'
 import type { DownSince } from '../src/http/dashboard/views.ts'
 
 export {
@@ -9,6 +9,7 @@ export {
   formatCount,
   formatDecimal,
   formatDuration,
+  formatSpan,
   NONE,
 } from '../src/http/dashboard/format.ts'
 
@@ -32,12 +33,7 @@ export function formatTime(at: number): string {
 
 export function formatOutage({ at, seconds, isExact }: DownSince): string {
   const time = formatTime(at)
-  const span =
-    seconds < 120
-      ? `${formatCount(seconds)} s`
-      : seconds < 7200
-        ? `${formatCount(seconds / 60)} min`
-        : formatDuration(seconds)
+  const span = formatSpan(seconds)
   return isExact ? `Since ${time}, for ${span}` : `Since ${time} or earlier, for at least ${span}`
 }
 

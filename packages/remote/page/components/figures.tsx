@@ -2,7 +2,7 @@
 
 import type { ComponentChildren, VNode } from 'preact'
 import type { Figures, Measure, Point } from '../../src/http/dashboard/views.ts'
-import { formatCount, formatLatency, formatPercent, formatRate, NONE } from '../format.ts'
+import { formatCount, formatLatency, formatPercent, formatRate, formatSpan, NONE } from '../format.ts'
 import { Sparkline } from './sparkline.tsx'
 
 export const HEADINGS: Record<Measure, string> = {
@@ -17,6 +17,13 @@ export const PERIODS: Record<Figures['period'], string> = {
   earlier: 'from its last calls',
   unpolled: 'from a time without polls',
   start: 'since it started',
+}
+
+/** Says which calls the error share covers, and how old they are. */
+export function describePeriod({ period, age, calls }: Figures): string {
+  if (period === 'recent' || calls === 0) return PERIODS[period]
+  if (period === 'earlier') return `${PERIODS.earlier}, ${formatSpan(age)} ago`
+  return age < 1 ? PERIODS[period] : `${PERIODS[period]}; no calls for at least ${formatSpan(age)}`
 }
 
 interface TileProps {
@@ -61,7 +68,12 @@ export function FigureCells({ figures, history, span }: CellsProps): VNode {
         {history.length > 0 && (!isOld || history.some(([, calls]) => calls)) && (
           <Sparkline history={history} span={span} />
         )}
-        {isOld && <div class="muted">No recent calls; figures {PERIODS[figures.period]}</div>}
+        {isOld && (
+          <div class="muted">
+            Figures {describePeriod(figures)}
+            {figures.p95Period !== figures.period && `; p95 ${PERIODS[figures.p95Period]}`}
+          </div>
+        )}
       </td>
     </>
   )

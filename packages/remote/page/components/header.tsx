@@ -1,5 +1,4 @@
 import type { ComponentChildren, VNode } from 'preact'
-import { PROBLEM_STATES } from '../../src/http/dashboard/views.ts'
 import { ApiError } from '../api.ts'
 import type { Feed, Freshness } from '../feed.ts'
 import { formatCount, formatTime } from '../format.ts'
@@ -17,7 +16,7 @@ const BADGES: Record<Freshness, [look: string, label: string]> = {
 
 /** The tabs, and whether the page is current. It stays in view while the page scrolls. */
 export function Header({ route, feed }: { route: Route; feed: Feed }): VNode {
-  const { error, isBehind } = feed
+  const { error, isBehind, isHeld, reply } = feed
   return (
     <header>
       <Bar route={route} feed={feed} />
@@ -31,6 +30,11 @@ export function Header({ route, feed }: { route: Route; feed: Feed }): VNode {
             'The gateway does not respond, so this page is out of date.'
           )}
           {isBehind && ' Your last choice, such as a filter, applies once the page is updated.'}
+        </Notice>
+      )}
+      {isHeld && (isBehind || reply === null) && (
+        <Notice>
+          The gateway did not respond at Pause, so only the rows shown then are kept. Resume to see others.
         </Notice>
       )}
     </header>
@@ -52,10 +56,7 @@ function Bar({ route, feed }: { route: Route; feed: Feed }): VNode {
             <Tab
               href={tabHref({ view: 'overview', query: {} })}
               isCurrent={view === 'overview' || view === 'instance'}
-              problems={PROBLEM_STATES.reduce(
-                (sum, each) => sum + summary.states[each],
-                summary.nameserverProblems,
-              )}
+              problems={summary.instanceProblems + summary.nameserverProblems}
             >
               Overview
             </Tab>

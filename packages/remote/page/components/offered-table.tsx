@@ -40,7 +40,7 @@ export function OfferedTable({ table, showsInstance, filter }: OfferedTableProps
                 {showsInstance && <th>Instance</th>}
                 {columns.map(({ name }, index) => (
                   <th key={name} class={classNames[index]}>
-                    <Text>{name}</Text>
+                    <Text>{headingOf(name)}</Text>
                   </th>
                 ))}
                 {hasProblems && <th>Problem</th>}
@@ -55,7 +55,11 @@ export function OfferedTable({ table, showsInstance, filter }: OfferedTableProps
                     </td>
                   )}
                   {columns.map((column, index) => (
-                    <td key={column.name} class={classNames[index]} data-label={escapeControls(column.name)}>
+                    <td
+                      key={column.name}
+                      class={classNames[index]}
+                      data-label={escapeControls(headingOf(column.name))}
+                    >
                       {renderCell(cells[index] ?? null, column)}
                     </td>
                   ))}
@@ -68,6 +72,11 @@ export function OfferedTable({ table, showsInstance, filter }: OfferedTableProps
       )}
     </>
   )
+}
+
+/** Begins a column's name with a capital, like the page's own headings. A name such as `iOS` stays as it is. */
+function headingOf(name: string): string {
+  return name.replace(/^\p{Ll}(?!\p{Lu})/u, (letter) => letter.toUpperCase())
 }
 
 function renderCell(cell: Cell, { unit }: Column): ComponentChildren {

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact'
 import type { InstanceView } from '../../src/http/dashboard/views.ts'
 import { Chart, type ChartKind } from '../components/chart.tsx'
-import { PERIODS, spanOf, Tile } from '../components/figures.tsx'
+import { describePeriod, PERIODS, spanOf, Tile } from '../components/figures.tsx'
 import { OfferedTable } from '../components/offered-table.tsx'
 import { MetricsHint, Note, StateBadge, Tags, Text, titleOf } from '../components/text.tsx'
 import {
@@ -12,6 +12,7 @@ import {
   formatPercent,
   formatPlural,
   formatRate,
+  formatSpan,
 } from '../format.ts'
 import { hrefOf } from '../route.ts'
 import { ErrorsByClass, Methods } from './methods.tsx'
@@ -62,10 +63,11 @@ export function InstancePage({ name, instance }: { name: string; instance: Insta
 }
 
 function Details({ instance }: { instance: InstanceView }): VNode {
-  const { name, state, note, down, cause, hasMetrics, history, tables } = instance
+  const { name, state, note, down, cause, restartNote, hasMetrics, history, tables } = instance
   return (
     <>
       <Note note={note} down={down} cause={cause} look={`notice ${state}`} />
+      <Note note={restartNote} down={null} look="notice warning" />
       <Registration instance={instance} />
       {tables.map((table) => (
         <section class="card" key={table.title}>
@@ -103,7 +105,7 @@ function Details({ instance }: { instance: InstanceView }): VNode {
 }
 
 function Registration({
-  instance: { name, isUnnamed, addresses, interfaces, tags },
+  instance: { name, isUnnamed, addresses, interfaces, tags, uptime },
 }: {
   instance: InstanceView
 }): VNode {
@@ -123,6 +125,12 @@ function Registration({
           <Text>{addresses.join(', ')}</Text>
         </dd>
       </div>
+      {uptime !== null && (
+        <div>
+          <dt>Up for</dt>
+          <dd>{formatSpan(uptime)}</dd>
+        </div>
+      )}
       <div>
         <dt>Interfaces</dt>
         <dd class="tags">
@@ -147,7 +155,7 @@ function Registration({
 
 function Totals({ instance: { figures } }: { instance: InstanceView }): VNode | null {
   if (figures === null) return null
-  const period = PERIODS[figures.period]
+  const period = describePeriod(figures)
   return (
     <dl class="tiles">
       <Tile label="Calls a second" value={formatRate(figures.rate)}>
@@ -160,7 +168,7 @@ function Totals({ instance: { figures } }: { instance: InstanceView }): VNode | 
         {formatCount(figures.failed)} of {formatCount(figures.calls)}, {period}
       </Tile>
       <Tile label="95th percentile" value={formatLatency(figures.p95)}>
-        {period}
+        {figures.p95Period === figures.period ? period : PERIODS[figures.p95Period]}
       </Tile>
     </dl>
   )

@@ -9,7 +9,7 @@ import {
 import { FigureCells, HEADINGS, spanHeading, spanOf, Tile } from '../components/figures.tsx'
 import { Filter, Pager } from '../components/lists.tsx'
 import { InstanceLink, MetricsHint, Note, StateBadge, Tags, Text, titleOf } from '../components/text.tsx'
-import { formatCount, formatPercent, formatPlural, formatRate } from '../format.ts'
+import { formatCount, formatPercent, formatPlural, formatRate, formatSpan } from '../format.ts'
 import { changeQuery, type Query } from '../route.ts'
 import { Nameservers } from './nameservers.tsx'
 
@@ -145,7 +145,20 @@ function GroupRow({ group }: { group: Group }): VNode {
 }
 
 function Row({ row, span }: { row: InstanceRow; span: number }): VNode {
-  const { name, addresses, tags, state, note, down, cause, hasMetrics, figures, history } = row
+  const {
+    name,
+    addresses,
+    tags,
+    state,
+    note,
+    down,
+    cause,
+    restartNote,
+    uptime,
+    hasMetrics,
+    figures,
+    history,
+  } = row
   const title = titleOf(row)
   return (
     <tr class={state}>
@@ -156,8 +169,10 @@ function Row({ row, span }: { row: InstanceRow; span: number }): VNode {
         <InstanceLink name={name} title={title} />
         <div class="address">
           <Text>{[...addresses, ...(title === name ? [] : [name])].join(', ')}</Text>
+          {uptime !== null && <span class="uptime"> · up for {formatSpan(uptime)}</span>}
         </div>
         <Note note={note} down={down} cause={cause} look="note" />
+        <Note note={restartNote} down={null} look="note restart" />
       </th>
       <td class="labels">
         <Tags tags={tags} />

@@ -6,6 +6,7 @@ import type { Hook, Invocation } from '../interface/invocation.ts'
 import type { Header } from '../protocol/messages.ts'
 import { countError, type ErrorClassCount } from './error-classes.ts'
 import { FailureWatch } from './failure-watch.ts'
+import { type CallSlot, RecentCalls } from './recent-calls.ts'
 
 /** The interface by which a daemon's metrics are read. */
 export const METRICS = 'org.czmq.metrics'
@@ -40,6 +41,8 @@ export interface MethodMetrics {
   seconds: number
   /** A histogram of call durations; see {@link LATENCY_BUCKETS}. */
   buckets: number[]
+  /** The last seconds that had calls. Only a reader that passes `onFailures` gets them. @internal */
+  recent?: CallSlot[]
 }
 
 /**
@@ -66,6 +69,7 @@ const MAX_WORK_NAMES = 100
 export class Metrics {
   readonly #methods = new Map<string, MethodMetrics>()
   readonly #work = new Map<string, WorkMetrics>()
+  readonly #recentCalls = new Map<MethodMetrics, RecentCalls>()
   readonly #failures = new FailureWatch()
   readonly #isKnown: (interfaceName: string, method: string) => boolean
 
@@ -83,11 +87,13 @@ export class Metrics {
   read(onFailures?: () => unknown): MethodMetrics[] {
     if (typeof onFailures === 'function') this.#failures.add(current(), onFailures)
     else if (onFailures !== undefined) throw new BadRequest('onFailures must be a function')
+    const now = performance.now()
     return [...this.#methods.values()].map((each) => ({
       ...each,
       errors: { ...each.errors },
       ...(each.errorClasses && { errorClasses: each.errorClasses.map((entry) => ({ ...entry })) }),
       buckets: [...each.buckets],
+      ...(onFailures && { recent: this.#recentCallsOf(each).read(now) }),
     }))
   }
 
@@ -149,16 +155,26 @@ export class Metrics {
 
   #countSuccess(entry: MethodMetrics, seconds: number, count: number): void {
     addDurations(entry, seconds, count)
+    this.#recentCallsOf(entry).add(count, 0)
     if (entry.interface !== METRICS) this.#failures.countSuccess(count)
   }
 
   #countFailure(entry: MethodMetrics, seconds: number, error: unknown): void {
     const code = codeOf(error)
     addDurations(entry, seconds, 1)
+    this.#recentCallsOf(entry).add(1, 1)
     entry.errors[code] = (entry.errors[code] ?? 0) + 1
     entry.errorClasses ??= []
     countError(entry.errorClasses, error)
     if (entry.interface !== METRICS) this.#failures.countFailure()
+  }
+
+  #recentCallsOf(entry: MethodMetrics): RecentCalls {
+    const existingCalls = this.#recentCalls.get(entry)
+    if (existingCalls) return existingCalls
+    const calls = new RecentCalls()
+    this.#recentCalls.set(entry, calls)
+    return calls
   }
 
   /**

@@ -4,7 +4,9 @@ import { hasBrowser } from '../../../../test/helpers/browser.ts'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { checkAccessible, isInView, textsOf, waitForText } from '../../../../test/helpers/tab.ts'
 import { until } from '../../../../test/helpers/until.ts'
+import { HttpGateway } from '../../src/http.ts'
 import { TABLES } from '../../src/index.ts'
+import { freeAddress } from '../helpers/address.ts'
 import { useDashboard } from './page.ts'
 
 describeWith('chromium', hasBrowser, "the dashboard's figures", function () {
@@ -90,6 +92,36 @@ describeWith('chromium', hasBrowser, "the dashboard's figures", function () {
 
     await page.locator('.live button').click()
     await waitForText(page, '[data-label="Since start"]', /^2$/)
+  })
+
+  it('stay as they were at a Pause without a gateway, even if the gateway returns', async () => {
+    await start('/first', run)
+    const port = Number(new URL(await freeAddress()).port)
+    const gateway = await open('', { port })
+    await waitForText(page, '.tile', /1 of 1/)
+    await gateway.close()
+    await waitForText(page, '.live', /Offline/)
+    await page.locator('.live button').click()
+    await waitForText(page, '.live', /^As of [\d:]+PausedResume$/)
+    const shown = await textsOf(page, '.live, main')
+
+    await start('/second', run)
+    also(await HttpGateway.start({ context: context({ nameserver: bed().nameserver }), grace: 0, port }))
+    await page.type('.filter', 'second')
+    await waitForText(page, '[role=alert]', /only the rows shown then are kept\. Resume/)
+    assert.deepEqual(await textsOf(page, '.live, main'), shown)
+
+    await page.locator('.live button').click()
+    await waitForText(page, 'tbody', /^Up\/second/)
+    await waitForText(page, '.live', /^Live/)
+  })
+
+  it('have headings that begin with a capital', async () => {
+    const tables = () => [{ title: 'Jobs', rows: [{ name: 'a', iOS: true, problem: 'stuck' }] }]
+    await start('/1', { tables }, { data: { [TABLES]: 'com.foo.x' } })
+    await open('#/table?title=Jobs')
+    await waitForText(page, '[data-label=Name]', /^a$/)
+    assert.deepEqual(await textsOf(page, 'th'), ['Instance', 'Name', 'iOS', 'Problem'])
   })
 
   it('keep their order, filter, place and focus while the user moves around', async () => {

@@ -57,7 +57,7 @@ describeWith('chromium', hasBrowser, "the dashboard's states", function () {
     await Promise.allSettled(Array.from({ length: 96 }, () => [healthy.run(true), broken.run(false)]).flat())
     await waitForText(page, 'tbody', /^Failing\/broken.*96 of 96/)
     await Promise.allSettled([healthy.run(false), broken.run(true)])
-    await waitForText(page, 'tbody', /(No recent calls; figures from .*){2}/)
+    await waitForText(page, 'tbody', /(Figures from its last calls, \d+ s ago.*){2}/)
 
     const [rows] = await textsOf(page, 'tbody')
     assert.match(String(rows), /^Failing\/broken.*96 of 97 calls failed.*AssertionError.*Up\/healthy.*1\.0%/)
@@ -100,6 +100,39 @@ describeWith('chromium', hasBrowser, "the dashboard's states", function () {
     await page.bringToFront()
     await waitForText(page, 'tbody', /^Unknown\/killed.*may have stopped or crashed.*Up\/witness/)
     await waitForText(page, '.tile', /1 of 21\sunknown/)
+    await waitForText(page, 'nav a', /^Overview1 with problems$/)
+  })
+
+  it('keep the tabs of a crashed instance after its record has expired, but not after a clean stop', async () => {
+    const program = await startProcess(3000)
+    const tables = () => [{ title: 'Jobs', rows: [] }]
+    const stopping = await start('/stopping', { tables }, { data: { [TABLES]: 'com.foo.x' } })
+    await open()
+    await waitForText(page, 'nav', /^OverviewEnginesJobsCalls$/)
+    await Promise.all([program.close(), stopping.close()])
+    await waitForText(page, 'tbody', /^Down\/killed.*no longer registered.*Gone\/stopping/)
+    await waitForText(page, 'nav', /Engines1 with problemsCalls$/)
+    await page.locator('nav a[href*=Engines]').click()
+    await waitForText(page, '[role=alert]', /^The rows of \/killed are missing\. It is down\.$/)
+  })
+
+  it('show the uptime, and tell a restart after a crash from one after a clean stop', async () => {
+    const [program, stopping] = [await startProcess(), await start('/stopping', { run: () => 1 })]
+    await open()
+    await waitForText(page, 'tbody', /^Up\/killed.*up for \d+ s.*Up\/stopping/)
+    assert.deepEqual(await textsOf(page, '.restart'), [])
+
+    await Promise.all([program.close(), stopping.close()])
+    const [next] = await Promise.all([startProcess(), start('/stopping', { run: () => 1 })])
+    await waitForText(page, 'tr', /^Up\/killed.*up for \d+ s.*It restarted \d+ s ago, and may have crashed/)
+    await waitForText(page, 'tr', /^Up\/stopping.*It restarted \d+ s ago, after a clean stop/)
+    await checkAccessible(page)
+
+    await whileUnwatched(() => next.close().then(() => startProcess()))
+    await page.bringToFront()
+    await page.locator('tbody a[href*=killed]').click()
+    await waitForText(page, '.notice', /^It restarted 2 times, last \d+ s ago, and may have crashed$/)
+    await waitForText(page, '.facts', /Up for\d+ s/)
   })
 
   it('explain the calls of an instance that is down', async () => {

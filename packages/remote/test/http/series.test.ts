@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict'
 import { fc } from '../../../../test/helpers/fast-check.ts'
-import { type Counts, estimateP95 } from '../../src/http/dashboard/counts.ts'
+import { Random, SEED } from '../../../../test/helpers/random.ts'
+import { type Counts, estimateP95, mergeSlots } from '../../src/http/dashboard/counts.ts'
 import { Series } from '../../src/http/dashboard/series.ts'
+import type { MethodMetrics } from '../../src/services/metrics.ts'
+import type { CallSlot } from '../../src/services/recent-calls.ts'
 
 /** Creates counts in which all calls take 0.5 to 1 ms. */
 const counts = (calls: number, failed = 0): Counts => ({
@@ -93,5 +96,52 @@ describe('the most frequent error of an instance', () => {
       [read(0, 900, 0), read(1, 900, 9), read(2, 901, 9), read(11, 901, 9), read(30, 901, 9)],
       ['Error E0', 'Error E1', 'Error E1', 'Error E1', 'Error E1'],
     )
+  })
+})
+
+describe("the verdict on an instance's calls", () => {
+  /** Returns the verdict after each second. Before them, the instance has served 1,000 calls well. */
+  function judgeSeconds(seconds: readonly (readonly [calls: number, failed: number])[], interval = 1000) {
+    const series = new Series()
+    let total = counts(1000)
+    series.add(0, total)
+    return seconds.map(([calls, failed], index) => {
+      total = counts(total.calls + calls, total.failed + failed)
+      series.add(interval * (index + 1), total)
+      return series.verdict
+    })
+  }
+
+  it('is almost never failing with 2% of random errors, and almost always with 10%', () => {
+    const random = new Random(SEED)
+    const shareOfFailing = (percent: number): number => {
+      const countFailures = (): number =>
+        Array.from({ length: 10 }).filter(() => random.chance(percent)).length
+      const seconds = Array.from({ length: 10_000 }, () => [10, countFailures()] as const)
+      return judgeSeconds(seconds).filter((each) => each === 'failing').length / seconds.length
+    }
+    const shares = { healthy: shareOfFailing(2), broken: shareOfFailing(10) }
+    assert(shares.healthy < 0.005 && shares.broken > 0.9, JSON.stringify(shares))
+  })
+
+  it('is failing after five failures of rare calls, and healthy after one success', () => {
+    const verdicts = judgeSeconds([...new Array(5).fill([1, 1]), [1, 0]], 60_000)
+    assert.deepEqual(verdicts, ['tooFew', 'tooFew', 'tooFew', 'tooFew', 'failing', 'healthy'])
+  })
+
+  it('becomes failing with a steady share just above 5%', () => {
+    assert.equal(judgeSeconds(new Array(60).fill([17, 1])).at(-1), 'failing')
+  })
+
+  it('uses failures of rare calls from before the first reading', () => {
+    const series = new Series()
+    const slots = [5, 4, 3, 2, 1].map((minutes): CallSlot => [60_000 * minutes, 1, 1])
+    const { calls, age } = series.add(0, counts(100_000, 5), slots)
+    assert.deepEqual([series.verdict, calls, age], ['failing', 1, 60])
+  })
+
+  it('ignores malformed reports of recent calls', () => {
+    for (const recent of [undefined, 'x', [null], [[1, 2]], [[1, 2, -1]], new Array(11).fill([1, 1, 1])])
+      assert.equal(mergeSlots([{ recent } as MethodMetrics]), null)
   })
 })

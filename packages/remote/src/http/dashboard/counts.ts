@@ -1,6 +1,7 @@
 // Arithmetic on the counters of metrics.
 
 import { LATENCY_BUCKETS, type MethodMetrics } from '../../services/metrics.ts'
+import { type CallSlot, MAX_CALL_SLOTS } from '../../services/recent-calls.ts'
 import { truncate } from './offered-tables.ts'
 
 /** The summed counters of several methods. */
@@ -28,6 +29,18 @@ export function sumCounts(methods: readonly MethodMetrics[]): Counts {
     sum.buckets = sum.buckets.map((count, index) => count + (buckets[index] ?? 0))
   }
   return sum
+}
+
+/** Returns the recent calls of several methods, oldest first; null unless their daemon reports them. */
+export function mergeSlots(methods: readonly MethodMetrics[]): CallSlot[] | null {
+  if (!methods.every(({ recent }) => isSlotList(recent))) return null
+  return methods.flatMap(({ recent = [] }) => recent).sort(([one], [other]) => other - one)
+}
+
+function isSlotList(value: unknown): boolean {
+  const isSlot = (slot: unknown): boolean =>
+    Array.isArray(slot) && slot.length === 3 && slot.every((each) => Number.isFinite(each) && each >= 0)
+  return Array.isArray(value) && value.length <= MAX_CALL_SLOTS && value.every(isSlot)
 }
 
 function sumErrors(methods: readonly MethodMetrics[]): Counts['errors'] {

@@ -23,6 +23,15 @@ export function formatDuration(seconds: number): string {
   return seconds < 7200 ? `${formatDecimal(seconds / 60)} min` : `${formatDecimal(seconds / 3600)} h`
 }
 
+/** Formats an age or an uptime in whole units, so that the text rarely changes. */
+export function formatSpan(seconds: number): string {
+  if (seconds < 120) return `${Math.floor(seconds)} s`
+  if (seconds < 7200) return `${Math.floor(seconds / 60)} min`
+  return seconds < 172_800
+    ? `${Math.floor(seconds / 3600)} h`
+    : `${formatCount(Math.floor(seconds / 86_400))} days`
+}
+
 export function formatBytes(size: number): string {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB']
   const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, size)) / 10))

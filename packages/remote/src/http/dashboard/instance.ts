@@ -1,29 +1,24 @@
 import type { Context } from '../../client/context.ts'
 import type { Exposure } from '../../gateway/exposure.ts'
-import { FAILING_RATIO } from '../../services/failure-watch.ts'
 import { METRICS, type MethodMetrics } from '../../services/metrics.ts'
 import type { NameRecord } from '../../services/nameserver-api.ts'
 import { TABLES, type TablesApi } from '../../services/tables.ts'
 import type { HandshakeQueue } from '../handshake-queue.ts'
 import { connectToInstance, type ProbeResult, Prober } from '../probe.ts'
-import { sumCounts } from './counts.ts'
+import { mergeSlots, sumCounts } from './counts.ts'
+import { describeFailures, describeTableProblems, NOTES_AFTER_LEAVING } from './notes.ts'
 import { type OfferedTable, truncate } from './offered-tables.ts'
 import { Outage } from './outage.ts'
+import { Restarts } from './restarts.ts'
 import { Series, type SeriesStatus } from './series.ts'
 import { TablePoller } from './table-poller.ts'
-import type { DownSince, Gap, State } from './views.ts'
+import { type DownSince, type Gap, PROBLEM_STATES, type State } from './views.ts'
 
-const NOTES_AFTER_LEAVING = {
-  down: 'It stopped responding, and is no longer registered',
-  gone: 'It is no longer registered',
-  unknown: 'It is no longer registered. The gateway did not see it leave, so it may have stopped or crashed',
-} as const
+type StateFields = 'state' | 'note' | 'down' | 'cause' | 'isProblem' | 'uptime' | 'restartNote'
 
 /** What the views read of an instance. */
 export interface InstanceStatus
-  extends Readonly<
-    Pick<Instance, 'record' | 'state' | 'note' | 'down' | 'cause' | 'methods' | 'tables' | 'tablesGap'>
-  > {
+  extends Readonly<Pick<Instance, StateFields | 'record' | 'methods' | 'tables' | 'tablesGap'>> {
   readonly series: SeriesStatus
   seriesOf(method: MethodMetrics): SeriesStatus
   requestPollWithin(time: number): void
@@ -51,6 +46,7 @@ export class Instance {
   readonly #exposure: Exposure
   readonly #methodSeries = new Map<string, Series>()
   readonly #outage = new Outage()
+  readonly #restarts: Restarts
   readonly #tablePoller = new TablePoller()
   #record: NameRecord
   #prober: Prober | null = null
@@ -64,14 +60,16 @@ export class Instance {
   constructor(record: NameRecord, exposure: Exposure) {
     this.#record = record
     this.#exposure = exposure
+    this.#restarts = new Restarts(record.boot)
   }
 
   get record(): NameRecord {
     return this.#record
   }
 
-  /** Applies a changed or newly registered record. */
-  update(record: NameRecord): void {
+  /** Applies a changed or newly registered record. It `isLive` unless it is from the nameserver's first list. */
+  update(record: NameRecord, { isLive }: { isLive: boolean }): void {
+    const wasClean = this.state === 'gone'
     if (record.boot !== this.#record.boot || this.unregisteredAt !== null) {
       this.pause()
       this.#outage.record(null, 0)
@@ -79,7 +77,7 @@ export class Instance {
     if (record.boot !== this.#record.boot) {
       for (const each of this.#allSeries()) each.restart(performance.now())
       this.methods = []
-      this.#tablePoller.clear()
+      this.#restarts.add(record.boot, { isLive, wasClean })
     }
     if (serialiseProberInputs(record) !== serialiseProberInputs(this.#record)) this.#prober = null
     this.#record = record
@@ -100,7 +98,8 @@ export class Instance {
   markUnregistered(): void {
     this.#interrupt()
     this.unregisteredAt = performance.now()
-    this.#tablePoller.clear()
+    // The tabs of an instance that may have crashed stay, and report its rows as missing
+    if (this.state === 'gone') this.#tablePoller.clear()
   }
 
   #interrupt(): void {
@@ -158,14 +157,14 @@ export class Instance {
     this.methods = this.#exposure
       .filterMetrics(this.#record, metrics)
       .filter((each) => !this.#isOwnCall(each))
-    this.series.add(now, sumCounts(this.methods))
+    this.series.add(now, sumCounts(this.methods), mergeSlots(this.methods))
 
     const series = new Map(
       now < this.detailedUntil ? this.methods.map((each) => [each, this.seriesOf(each)]) : [],
     )
     this.#methodSeries.clear()
     for (const [method, each] of series) {
-      each.add(now, sumCounts([method]))
+      each.add(now, sumCounts([method]), mergeSlots([method]))
       this.#methodSeries.set(methodKeyOf(method), each)
     }
   }
@@ -186,10 +185,11 @@ export class Instance {
 
   /** Returns a copy that later polls do not change. */
   freeze(): InstanceStatus {
-    const { record, state, note, down, cause, methods, tables, tablesGap } = this
+    const { record, state, note, down, cause, methods, tables, tablesGap, isProblem, uptime, restartNote } =
+      this
     const methodSeries = new Map([...this.#methodSeries].map(([key, series]) => [key, series.freeze()]))
     return {
-      ...{ record, state, note, down, cause, methods, tables, tablesGap },
+      ...{ record, state, note, down, cause, methods, tables, tablesGap, isProblem, uptime, restartNote },
       series: this.series.freeze(),
       seriesOf: (method) => methodSeries.get(methodKeyOf(method)) ?? new Series(),
       requestPollWithin: () => undefined,
@@ -216,7 +216,8 @@ export class Instance {
   get tablesGap(): Gap | null {
     const { isCurrent, problem } = this.#tablePoller
     if (this.state === 'down') return { reason: 'It is down.', isProblem: true }
-    if (this.state === 'unknown') return { reason: this.note, isProblem: true }
+    const isUnreadable = this.unregisteredAt !== null || this.#lastProbe?.up === null
+    if (isUnreadable) return { reason: this.note, isProblem: true }
     if (problem !== null) return { reason: problem, isProblem: true }
     return isCurrent ? null : { reason: 'The gateway is waiting for them.', isProblem: false }
   }
@@ -226,8 +227,13 @@ export class Instance {
     if (up === false) return 'down'
     if (this.unregisteredAt !== null) return this.#stateAfterLeaving(this.unregisteredAt)
     if (up !== true) return up === null ? 'unknown' : 'checking'
-    if ((this.series.figures?.errors ?? 0) >= FAILING_RATIO) return 'failing'
-    return this.#describeTableProblems().length > 0 ? 'warning' : 'up'
+
+    const { verdict, figures } = this.series
+    if (verdict === 'failing') return 'failing'
+    if (describeTableProblems(this.#tablePoller).length > 0) return 'warning'
+    if (verdict !== 'unknown') return 'up'
+    // If the instance has calls, its second reading decides
+    return figures?.rate === null ? 'checking' : 'unknown'
   }
 
   #stateAfterLeaving(leftAt: number): keyof typeof NOTES_AFTER_LEAVING {
@@ -245,23 +251,26 @@ export class Instance {
     return this.state === 'failing' ? this.series.topError : ''
   }
 
+  /** Whether the page's badge counts the instance. One that merely cannot be judged is not a problem. */
+  get isProblem(): boolean {
+    return PROBLEM_STATES.includes(this.state) || (this.state === 'unknown' && this.unregisteredAt !== null)
+  }
+
+  get uptime(): number | null {
+    return this.unregisteredAt === null && this.#lastProbe?.up ? this.#restarts.uptime : null
+  }
+
+  get restartNote(): string {
+    return this.#restarts.note
+  }
+
   /** A sentence that explains the state, or why there are no metrics. */
   get note(): string {
     if (this.unregisteredAt !== null) return NOTES_AFTER_LEAVING[this.#stateAfterLeaving(this.unregisteredAt)]
-    const { state } = this
     const reason = truncate(this.#lastProbe?.reason ?? '')
-    if (state !== 'warning' && state !== 'failing') return reason
-    const { failed = 0, calls = 0 } = this.series.figures ?? {}
-    const errors = state === 'failing' ? `${failed} of ${calls} ${calls === 1 ? 'call' : 'calls'} failed` : ''
-    return [errors, ...this.#describeTableProblems(), reason].filter((each) => each !== '').join('. ')
-  }
-
-  #describeTableProblems(): string[] {
-    const { tables, isCurrent, problem } = this.#tablePoller
-    if (!isCurrent) return problem === null ? [] : [`Its tables cannot be read: ${problem}`]
-    return tables
-      .filter(({ problems }) => problems > 0)
-      .map(({ title, problems }) => `${problems} ${problems === 1 ? 'problem' : 'problems'} in ${title}`)
+    if (!this.#lastProbe?.up) return reason
+    const notes = [describeFailures(this.series), ...describeTableProblems(this.#tablePoller), reason]
+    return notes.filter((each) => each !== '').join('. ')
   }
 }
 

@@ -1,4 +1,6 @@
+import type { CallSlot } from '../../services/recent-calls.ts'
 import { type Counts, estimateP95, findTopError, subtractCounts } from './counts.ts'
+import { addExcess, judge, judgeUnordered, type Verdict } from './verdict.ts'
 import type { Figures, Point } from './views.ts'
 
 /** The length of the sliding window over which rates, error shares and percentiles are computed. */
@@ -11,7 +13,7 @@ interface Reading {
   readonly counts: Counts
 }
 
-/** The calls from which the error share and the percentile are computed. */
+/** The calls from which the percentile is computed, and the error share unless the daemon reports its last calls. */
 interface Period {
   readonly counts: Counts
   /** What the figures call this period once no call is recent. */
@@ -37,6 +39,10 @@ export class Series {
    * the last few calls alone, so a pause would change the instance's state.
    */
   #period: Period | undefined
+  /** The time of the last reading that had further calls. */
+  #lastCallSeenAt = 0
+  /** See {@link addExcess}. */
+  #excess = 0
   #samples: Sample[] = []
   #figures: Figures | null = null
 
@@ -45,35 +51,61 @@ export class Series {
     return this.#figures
   }
 
-  /** The class and code of the most frequent error among the calls that the figures cover. */
-  get topError(): string {
-    return this.#period ? findTopError(this.#period.counts) : ''
+  /** Whether the calls that the figures cover are failing; null while there are no figures. */
+  get verdict(): Verdict | null {
+    if (!this.#figures || !this.#lastCounts) return null
+    const { period } = this.#figures
+    const isOrdered = period === 'recent' || period === 'earlier'
+    return (isOrdered ? judge : judgeUnordered)(this.#figures, this.#lastCounts, this.#excess)
   }
 
-  /** Adds a reading, and returns the new figures. */
-  add(time: number, counts: Counts): Figures {
+  /** The class and code of the most frequent error among the calls that the figures cover, if it is known. */
+  get topError(): string {
+    if (!this.#period) return ''
+    const { counts, name } = this.#period
+    const hasOlderErrors = name !== 'earlier' && counts.failed > (this.#figures?.failed ?? 0)
+    const isMixed = [...counts.errors.values()].filter((count) => count > 0).length > 1
+    return hasOlderErrors && isMixed ? '' : findTopError(counts)
+  }
+
+  /**
+   * Adds a reading, and returns the new figures.
+   *
+   * @param slots - The last calls, oldest first, if the daemon reports them. The error share then does not
+   *   depend on when the gateway has polled.
+   */
+  add(time: number, counts: Counts, slots: readonly CallSlot[] | null = null): Figures {
     if (this.#lastCounts && counts.calls < this.#lastCounts.calls) this.restart(time)
     while ((this.#window[1]?.time ?? time) <= time - WINDOW_MS) this.#window.shift()
     const period = this.#choosePeriod(counts)
+    if (period !== this.#period) {
+      this.#excess = this.#computeExcess(counts, slots)
+      this.#lastCallSeenAt = time
+    }
     const [baseline] = this.#window
     this.#window.push({ time, counts })
     this.#lastCounts = counts
     this.#period = period
 
-    const { calls, failed } = period.counts
     const recent = baseline && subtractCounts(counts, baseline.counts)
     const seconds = baseline ? (time - baseline.time) / 1000 : 0
     const rates =
       recent && seconds > 0 ? { calls: recent.calls / seconds, failed: recent.failed / seconds } : null
+    const p95Period = recent?.calls ? 'recent' : period.name
+    const last = (slots && sumLastSlots(slots)) ?? {
+      calls: period.counts.calls,
+      failed: period.counts.failed,
+      period: p95Period,
+      age: (time - this.#lastCallSeenAt) / 1000,
+    }
     this.#figures = {
       rate: rates?.calls ?? null,
       failureRate: rates?.failed ?? null,
       inFlight: counts.inFlight,
-      errors: calls > 0 ? failed / calls : null,
+      errors: last.calls > 0 ? last.failed / last.calls : null,
       p95: estimateP95(period.counts),
-      calls,
-      failed,
-      period: recent?.calls ? 'recent' : period.name,
+      p95Period,
+      ...last,
     }
 
     if (recent && rates) {
@@ -81,6 +113,13 @@ export class Series {
       this.#record([time, round(rates.calls), round(rates.failed), counts.inFlight, p95 && round(p95)])
     }
     return this.#figures
+  }
+
+  #computeExcess(counts: Counts, slots: readonly CallSlot[] | null): number {
+    const added = this.#lastCounts ? subtractCounts(counts, this.#lastCounts) : counts
+    if (this.#window.length > 0 || added.failed === added.calls) return addExcess(this.#excess, added)
+    // The sum of a time without polls may include an outage that is long over
+    return (slots ?? []).reduce((excess, [, calls, failed]) => addExcess(excess, { calls, failed }), 0)
   }
 
   #choosePeriod(counts: Counts): Period {
@@ -103,6 +142,7 @@ export class Series {
     this.interrupt(time)
     this.#lastCounts = undefined
     this.#period = undefined
+    this.#excess = 0
   }
 
   #record(sample: Sample): void {
@@ -129,6 +169,21 @@ export class Series {
     return samples
       .filter((each, index) => slot(each) !== slot(samples[index + 1]))
       .map(([time, ...values]) => [Math.round((now - time) / 100) / 10, ...values])
+  }
+}
+
+/** Sums the window that ends with the last call. Returns null if there was no call. */
+function sumLastSlots(
+  slots: readonly CallSlot[],
+): Pick<Figures, 'calls' | 'failed' | 'period' | 'age'> | null {
+  const lastAge = slots.at(-1)?.[0]
+  if (lastAge === undefined) return null
+  const window = slots.filter(([age]) => age < lastAge + WINDOW_MS)
+  return {
+    calls: window.reduce((sum, [, calls]) => sum + calls, 0),
+    failed: window.reduce((sum, [, , failed]) => sum + failed, 0),
+    period: lastAge < WINDOW_MS ? 'recent' : 'earlier',
+    age: lastAge / 1000,
   }
 }
 

@@ -4,7 +4,7 @@
 export const STATES = ['down', 'failing', 'warning', 'unknown', 'checking', 'up', 'gone'] as const
 export type State = (typeof STATES)[number]
 
-/** The states that the page counts as problems. */
+/** The states that are always problems. */
 export const PROBLEM_STATES: readonly State[] = ['down', 'failing', 'warning']
 
 /** The numbers by which the overview can be sorted. */
@@ -20,17 +20,21 @@ export interface Figures {
   inFlight: number
   /** The share of failed calls in the period, from 0 to 1. */
   errors: number | null
-  /** The 95th percentile of the call durations in the period, in seconds. */
+  /** The 95th percentile of the call durations, in seconds. */
   p95: number | null
+  /** The period that `p95` covers. Daemons do not report the durations of their last calls, so it can be longer. */
+  p95Period: Figures['period']
   /** The number of calls in the period. */
   calls: number
   failed: number
   /**
    * The period that the figures cover. Normally it is the ten seconds up to the last call, which are `recent` if that
-   * call was in the last ten seconds, and otherwise `earlier`. If the gateway has not seen that call happen, the
-   * period is the whole time for which it was `unpolled`, or since the instance's `start`.
+   * call was in the last ten seconds, and otherwise `earlier`. If the time of that call is not known, the
+   * period is the whole time for which the instance was `unpolled`, or since its `start`.
    */
   period: 'recent' | 'earlier' | 'unpolled' | 'start'
+  /** The seconds since the last call. For the periods `unpolled` and `start`, it is a lower bound. */
+  age: number
 }
 
 /**
@@ -82,6 +86,10 @@ export interface InstanceRow {
   /** A sentence that explains the state, or why there are no figures. */
   note: string
   down: DownSince | null
+  /** A sentence about recent restarts; otherwise empty. */
+  restartNote: string
+  /** In seconds; null if the instance does not reply, or if its start is not known. */
+  uptime: number | null
   /** If the instance is failing, the class and code of its most frequent recent error; otherwise empty. */
   cause: string
   /** Whether the instance's daemon collects call metrics. */
@@ -110,6 +118,8 @@ export interface Summary {
   /** Whether at least one nameserver replied to the last health check. */
   hasNameserver: boolean
   states: Record<State, number>
+  /** The number of instances that are in one of the `PROBLEM_STATES`, or may have crashed. */
+  instanceProblems: number
   /** The number of nameservers in one of the `PROBLEM_STATES`. */
   nameserverProblems: number
   rate: number

@@ -1,0 +1,79 @@
+import { Queue } from '../sockets/io/queue.ts'
+import type { Task } from './task.ts'
+import { MAX_BATCH_BYTES } from './wire.ts'
+
+/** Each slot has one batch, and two more wait for it. */
+const BATCHES_PER_SLOT = 3
+/** Workers continue behind a slow task until the unread results have this size. */
+const MAX_UNREAD_BYTES = 64 * 2 ** 20
+/** The memory that a settled task needs beside its result. */
+const TASK_BYTES = 256
+
+/** The tasks of a `map` that its reader has not seen yet. It puts them in order, and limits their memory. */
+export class Backlog {
+  /** The tasks without an outcome, oldest first. */
+  readonly open = new Set<Task>()
+  readonly #isOrdered: boolean
+  /** The tasks in the order in which they are read. In an unordered map, a task enters when it settles. */
+  readonly #queue = new Queue<Task>()
+  #openBytes = 0
+  #unreadCount = 0
+  #unreadBytes = 0
+
+  constructor({ ordered }: { ordered: boolean }) {
+    this.#isOrdered = ordered
+  }
+
+  /** Whether the next task can be read. */
+  get hasOutcome(): boolean {
+    return this.#queue.peek()?.isOpen === false
+  }
+
+  get isFull(): boolean {
+    return this.#unreadBytes >= MAX_UNREAD_BYTES
+  }
+
+  /** Whether the reader is less than one round of batches behind. */
+  isReaderNear(capacity: number): boolean {
+    return this.#unreadCount < capacity
+  }
+
+  /** Whether workers with these sums could use a further task. */
+  hasRoom({ slots, capacity }: { slots: number; capacity: number }): boolean {
+    if (this.isFull || this.open.size > BATCHES_PER_SLOT * capacity) return false
+    return this.open.size <= slots || this.#openBytes <= BATCHES_PER_SLOT * slots * MAX_BATCH_BYTES
+  }
+
+  /** Small tasks can have large results, so even a task that was taken may have to wait, unless it is read next. */
+  holds(task: Task): boolean {
+    return this.isFull && task !== this.#queue.peek()
+  }
+
+  add(task: Task): void {
+    this.open.add(task)
+    this.#openBytes += task.itemBytes
+    if (this.#isOrdered) this.#queue.push(task)
+    if (!task.isOpen) this.onSettled(task)
+  }
+
+  onSettled(task: Task): void {
+    this.open.delete(task)
+    this.#openBytes -= task.itemBytes
+    this.#unreadCount++
+    this.#unreadBytes += TASK_BYTES + task.resultBytes
+    if (!this.#isOrdered) this.#queue.push(task)
+  }
+
+  /** Takes the next task. Call it only if {@link hasOutcome}. */
+  take(): Task {
+    const task = this.#queue.shift() as Task
+    this.#unreadCount--
+    this.#unreadBytes -= TASK_BYTES + task.resultBytes
+    return task
+  }
+
+  /** Drops the unread results. */
+  clear(): void {
+    this.#queue.drain()
+  }
+}

@@ -1,0 +1,117 @@
+import { inspect, types } from 'node:util'
+import { isThenable } from '../../packages/shared/src/thenable.ts'
+import { clearTimeout, monotonicTime, setTimeout } from '../common/timers.ts'
+import { takeSnapshot } from './snapshots.ts'
+import { encode, type Payload } from './values.ts'
+import { MAX_BATCH_BYTES, type Order, type Reply, type WireError } from './wire.ts'
+
+/** The second argument of a {@link TaskHandler}. */
+export interface TaskContext {
+  /** Aborted when the result is no longer needed: the task was cancelled, or the connection has ended. */
+  readonly signal: AbortSignal
+}
+
+/** Runs one task. If it throws or rejects, the task fails, and is not repeated. */
+export type TaskHandler<Task, Result> = (task: Task, context: TaskContext) => Result | PromiseLike<Result>
+
+/** The worker, as its batches see it. */
+export interface BatchHost {
+  readonly handler: TaskHandler<unknown, unknown>
+  readonly isLeaving: boolean
+  /** Gets a batch's replies. The last one has no `running`. */
+  onReply(batch: BatchRun, reply: Reply<Payload>): void
+}
+
+/** Runs the tasks of a batch in turn, until one fails or the budget is spent. The dispatcher takes the others back. */
+export class BatchRun {
+  readonly id: string
+  readonly #host: BatchHost
+  readonly #tasks: readonly unknown[]
+  readonly #budget: number
+  readonly #controller = new AbortController()
+  #results: Payload[] = []
+  #bytes = 0
+  #startedAt = 0
+  #timer: NodeJS.Timeout | undefined
+  /** Whether no further task may begin. */
+  #isStopped = false
+
+  constructor(host: BatchHost, id: string, { tasks, budget = Number.POSITIVE_INFINITY }: Order<unknown>) {
+    this.id = id
+    this.#host = host
+    this.#tasks = tasks
+    this.#budget = budget
+  }
+
+  abort(): void {
+    this.#isStopped = true
+    this.#controller.abort()
+  }
+
+  /** Never rejects. For as long as the handler is synchronous, so is this method. */
+  async run(): Promise<void> {
+    const { handler } = this.#host
+    const context = { signal: this.#controller.signal }
+    let error: WireError | undefined
+    this.#startedAt = monotonicTime()
+
+    try {
+      let left = this.#host.isLeaving || this.#isStopped ? 0 : this.#tasks.length
+      for (let index = 0; left-- > 0; index++) {
+        let result = handler(this.#tasks[index], context)
+        if (isThenable(result)) {
+          if (left > 0) this.#timer ??= this.#startTimer()
+          result = await result
+        }
+        if (!this.#addResult(encode(result, 'result'), left)) break
+      }
+    } catch (thrown) {
+      error = describeError(thrown)
+    }
+
+    if (this.#timer) clearTimeout(this.#timer)
+    const time = Math.round(this.#elapsedMs * 1000) / 1000
+    this.#host.onReply(this, { id: this.id, results: this.#results, error, time })
+  }
+
+  get #elapsedMs(): number {
+    return monotonicTime() - this.#startedAt
+  }
+
+  /** Returns whether the next task may begin. */
+  #addResult(result: Payload, left: number): boolean {
+    this.#bytes += result.size
+    const isStopped = left === 0 || this.#isStopped || this.#host.isLeaving
+    const goesOn = !isStopped && this.#bytes < MAX_BATCH_BYTES && this.#elapsedMs <= this.#budget
+    // The next task may reuse the buffers. The last result is sent at once
+    this.#results.push(goesOn ? takeSnapshot(result) : result)
+    return goesOn
+  }
+
+  /** An asynchronous task that outlasts the budget does not hold up the other tasks and results. */
+  #startTimer(): NodeJS.Timeout {
+    const returnRest = (): void => {
+      const results = this.#results
+      this.#results = []
+      this.#isStopped = true
+      this.#host.onReply(this, { id: this.id, results, running: true })
+    }
+    return setTimeout(returnRest, Math.min(Math.max(this.#budget - this.#elapsedMs, 0), 2 ** 31 - 1))
+  }
+}
+
+function describeError(thrown: unknown): WireError {
+  try {
+    if (!(thrown instanceof Error || types.isNativeError(thrown)))
+      return { name: 'Error', message: typeof thrown === 'string' ? thrown : inspect(thrown) }
+    const { name, message, stack, code }: Error & { code?: unknown } = thrown
+    return {
+      name: String(name),
+      message: String(message),
+      code: typeof code === 'string' || typeof code === 'number' ? code : undefined,
+      stack: typeof stack === 'string' ? stack : undefined,
+    }
+  } catch {
+    return { name: 'Error', message: 'The handler has thrown a value that cannot be read' }
+  }
+}

@@ -1,0 +1,233 @@
+// One call of `map`. The iterator is written by hand, because a generator's `return` would wait for the next result.
+
+import { onAbort } from '../../packages/shared/src/abort-signals.ts'
+import { CzmqError } from '../common/errors.ts'
+import { clearTimeout } from '../common/timers.ts'
+import { Queue } from '../sockets/io/queue.ts'
+import { Backlog } from './backlog.ts'
+import type { Feeder, Hub } from './hub.ts'
+import type { Input, ItemSink } from './input.ts'
+import { createTimeoutError, type Task, type TaskOwner } from './task.ts'
+
+/** The checked options of `map`. */
+export interface MappingOptions {
+  readonly signal: AbortSignal | undefined
+  readonly timeout: number
+  readonly ordered: boolean
+}
+
+/** Turns a settled task into what the loop gets. If it throws, the loop ends. */
+export type Presenter<Value> = (task: Task) => Value
+
+type Step = IteratorResult<unknown, undefined>
+
+const DONE: Step = Object.freeze({ done: true, value: undefined })
+
+export class Mapping implements Feeder, ItemSink, TaskOwner {
+  readonly #hub: Hub
+  readonly #input: Input
+  readonly #options: MappingOptions
+  readonly #backlog: Backlog
+  /** The calls of `next` that wait. */
+  readonly #readers = new Queue<PromiseWithResolvers<Step>>()
+  /** Null until the results are read. */
+  #present: Presenter<unknown> | null = null
+  /** What has ended the call, until the loop has got it. */
+  #interruption: { readonly error: unknown } | null = null
+  #isOver = false
+  #count = 0
+  /** Whether the scheduler may have set tasks of this call aside. */
+  #isHolding = false
+  #timer: NodeJS.Timeout | undefined
+  #removeAbortListener: (() => void) | undefined
+
+  constructor(hub: Hub, input: Input, options: MappingOptions) {
+    this.#hub = hub
+    this.#input = input
+    this.#options = options
+    this.#backlog = new Backlog(options)
+  }
+
+  /** Starts the work. @throws {@link CzmqError} `EBUSY` at the second call. */
+  read<Value>(present: Presenter<Value>): AsyncIterableIterator<Value, undefined> {
+    if (this.#present) throw new CzmqError('EBUSY', 'EBUSY: the results of a map can be read only once')
+    this.#present = present
+    this.#start()
+
+    const iterator: AsyncIterableIterator<unknown, undefined> = {
+      next: () => this.#next(),
+      return: () => this.#return(),
+      [Symbol.asyncIterator]: () => iterator,
+    }
+    return iterator as AsyncIterableIterator<Value, undefined>
+  }
+
+  #start(): void {
+    const { signal } = this.#options
+    try {
+      signal?.throwIfAborted()
+      this.#hub.checkOpen()
+    } catch (error) {
+      this.#interrupt(error)
+      return
+    }
+    this.#hub.feeders.add(this)
+    if (signal) this.#removeAbortListener = onAbort(signal, () => this.#interrupt(signal.reason))
+  }
+
+  get #hasStep(): boolean {
+    return this.#backlog.hasOutcome || this.#isOver || this.#isComplete
+  }
+
+  /** Whether all items have their outcome. */
+  get #isComplete(): boolean {
+    return this.#input.hasEnded && this.#backlog.open.size === 0
+  }
+
+  #next(): Promise<Step> {
+    this.#hub.scheduleUpdate()
+    if (this.#readers.size > 0 || !this.#hasStep) return this.#wait()
+    try {
+      return Promise.resolve(this.#takeStep())
+    } catch (error) {
+      return Promise.reject(error as Error)
+    }
+  }
+
+  #wait(): Promise<Step> {
+    const reader = Promise.withResolvers<Step>()
+    this.#readers.push(reader)
+    this.#startTimer()
+    return reader.promise
+  }
+
+  #takeStep(): Step {
+    if (!this.#isOver && this.#backlog.hasOutcome) return { done: false, value: this.#takeValue() }
+    const failure = this.#isOver ? this.#interruption : this.#input.failure
+    this.#interruption = null
+    this.#finish()
+    if (failure) throw failure.error
+    return DONE
+  }
+
+  #takeValue(): unknown {
+    const backlog = this.#backlog
+    const task = backlog.take()
+    if (this.#isHolding && !(backlog.isFull && backlog.hasOutcome)) {
+      this.#isHolding = false
+      this.#hub.scheduler.release()
+    }
+
+    try {
+      return this.#present?.(task)
+    } catch (error) {
+      this.#finish()
+      throw error
+    }
+  }
+
+  #serveReaders(): void {
+    while (this.#readers.size > 0 && this.#hasStep) {
+      const reader = this.#readers.shift()
+      this.#stopTimer()
+      try {
+        reader?.resolve(this.#takeStep())
+      } catch (error) {
+        reader?.reject(error)
+      }
+    }
+    if (this.#readers.size > 0) this.#startTimer()
+  }
+
+  #startTimer(): void {
+    const { timeout } = this.#options
+    if (timeout < 0 || this.#timer) return
+    const timer = this.#hub.startTimer(timeout, () => {
+      if (this.#timer !== timer) return
+      const [oldest] = this.#backlog.open
+      this.#interrupt(createTimeoutError(oldest, timeout))
+    })
+    this.#timer = timer
+  }
+
+  #stopTimer(): void {
+    if (this.#timer) clearTimeout(this.#timer)
+    this.#timer = undefined
+  }
+
+  #return(): Promise<Step> {
+    this.#interruption = null
+    this.#finish()
+    this.#serveReaders()
+    return Promise.resolve(DONE)
+  }
+
+  /** Ends the call, and makes its loop throw. */
+  #interrupt(error: unknown): void {
+    if (this.#isOver) return
+    this.#interruption = { error }
+    this.#finish()
+    this.#serveReaders()
+  }
+
+  /** Closes the input, and cancels the open tasks. */
+  #finish(): void {
+    if (this.#isOver) return
+    this.#isOver = true
+    this.#hub.feeders.delete(this)
+    this.#removeAbortListener?.()
+    this.#input.close()
+    for (const task of this.#backlog.open) this.#hub.cancel(task, undefined)
+    this.#backlog.clear()
+  }
+
+  // For the hub
+
+  get isAwaited(): boolean {
+    return this.#readers.size > 0
+  }
+
+  update(): void {
+    this.#input.feed(this)
+    this.#serveReaders()
+  }
+
+  onClose(error: unknown): void {
+    if (this.#isComplete) this.#serveReaders()
+    else this.#interrupt(error)
+  }
+
+  // For the input
+
+  /** Only a reader that waits, for a slow task, lets results pile up. */
+  get wantsItem(): boolean {
+    const { crew } = this.#hub.scheduler
+    const backlog = this.#backlog
+    if (!backlog.hasRoom(crew)) return false
+    return backlog.isReaderNear(crew.capacity) || (this.isAwaited && !backlog.hasOutcome)
+  }
+
+  add(item: unknown): void {
+    this.#backlog.add(this.#hub.submit(item, this, this.#count++))
+  }
+
+  onInputEnd(): void {
+    this.#serveReaders()
+  }
+
+  // For the scheduler
+
+  get hasTimeout(): boolean {
+    return this.#options.timeout >= 0
+  }
+
+  holds(task: Task): boolean {
+    const isHeld = this.#backlog.holds(task)
+    this.#isHolding ||= isHeld
+    return isHeld
+  }
+
+  onSettled(task: Task): void {
+    this.#backlog.onSettled(task)
+  }
+}

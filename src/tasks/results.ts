@@ -1,0 +1,48 @@
+import type { Mapping } from './mapping.ts'
+import type { Task, TaskPeer } from './task.ts'
+
+/** What has become of one item of {@link Dispatcher.map}. */
+export type TaskOutcome<Result> =
+  | {
+      /** The position of the item in the input. */
+      readonly index: number
+      /** The worker that has run the task. */
+      readonly peer: TaskPeer
+      /** `'fulfilled'`. */
+      readonly status: 'fulfilled'
+      /** The result. */
+      readonly value: Result
+    }
+  | {
+      /** The position of the item in the input. */
+      readonly index: number
+      /** The worker that had the task last; `null` if the item could not be sent. */
+      readonly peer: TaskPeer | null
+      /** `'rejected'`. */
+      readonly status: 'rejected'
+      /** The error, as {@link Dispatcher.run} rejects with it. */
+      readonly reason: Error
+    }
+
+/** The results of {@link Dispatcher.map}. The work begins when they are read, which is possible only once. */
+export interface TaskResults<Result> extends AsyncIterable<Result, undefined> {
+  /** Yields the outcome of each item, and so continues after a failed task. */
+  settled(): AsyncIterableIterator<TaskOutcome<Result>, undefined>
+}
+
+export function createResults<Result>(mapping: Mapping): TaskResults<Result> {
+  return {
+    [Symbol.asyncIterator]: () => mapping.read(toValue<Result>),
+    settled: () => mapping.read(toOutcome<Result>),
+  }
+}
+
+function toValue<Result>({ status, outcome }: Task): Result {
+  if (status === 'rejected') throw outcome
+  return outcome as Result
+}
+
+function toOutcome<Result>({ index = 0, peer, status, outcome }: Task): TaskOutcome<Result> {
+  if (status === 'rejected') return { index, peer, status, reason: outcome as Error }
+  return { index, peer: peer as TaskPeer, status: 'fulfilled', value: outcome as Result }
+}

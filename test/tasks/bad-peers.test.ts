@@ -1,0 +1,101 @@
+import assert from 'node:assert/strict'
+import { Dispatcher } from '../../src/index.ts'
+import { describePatched } from '../helpers/patched.ts'
+import { collectWarnings } from '../helpers/warnings.ts'
+import { Bed, echo, range } from './bed.ts'
+
+/** Invalid replies to a batch of one task, and the problem that each refusal names. */
+const INVALID_REPLIES: [text: string, problem: RegExp][] = [
+  ['', /is not a JSON object/],
+  ['{"results":[1]}', /has no "id"/],
+  ['{"id":ID}', /has no array "results"/],
+  ['{"id":ID,"results":[1,2]}', /answers 2 tasks, although its batch has 1/],
+  ['{"id":ID,"results":[{"$bytes":0}]}', /refers to a frame/],
+  ['{"id":ID,"results":[],"error":"failed"}', /"error" that is not an object/],
+  ['{"id":ID,"results":[1],"slots":1001}', /"slots" that is not an integer from 0 to 1000/],
+]
+
+describePatched('a Dispatcher with bad peers', () => {
+  for (const [text, problem] of INVALID_REPLIES)
+    it(`refuses a worker that replies '${text}', and repeats its task`, async () => {
+      await using bed = new Bed()
+      const bad = bed.connectRaw()
+      const result = bed.tasks.run('task')
+      await bad.join()
+      const { id } = await bad.receive()
+      const warnings = await collectWarnings(async () => {
+        await bad.socket.send(text.replace('ID', JSON.stringify(id)))
+        const { end, error } = await bad.receive()
+        assert.equal(end, true)
+        assert.match(JSON.stringify(error).replaceAll('\\', ''), problem)
+      })
+      assert.deepEqual(
+        warnings.map(({ code }) => code),
+        ['CZMQ_INVALID_REPLY'],
+      )
+      assert.match(String(warnings[0]), problem)
+
+      await bad.socket.sendJson({ id, results: ['too late'] })
+      bed.serve(echo)
+      assert.equal(await result, 'task')
+    })
+
+  it('refuses a worker of another version by name', async () => {
+    await using bed = new Bed()
+    const newer = bed.connectRaw()
+    const [warning] = await collectWarnings(async () => {
+      await newer.join({ version: 2 })
+      assert.match(
+        JSON.stringify(await newer.receive()),
+        /"end":true.*version 2 of the protocol, instead of 1/,
+      )
+    })
+    assert.match(String(warning), /refused the worker at 127\.0\.0\.1, .* version 2/)
+  })
+
+  it('gives strays no task, and does not warn of them', async () => {
+    await using bed = new Bed()
+    const warnings = await collectWarnings(async () => {
+      const strays = ['READY', '', 'null', '{"id":"1","results":[7],"slots":9}', null].map(async (text) => {
+        const stray = bed.connectRaw()
+        await stray.receive()
+        if (text !== null) await stray.socket.send(text)
+        return stray
+      })
+      const greeted = await Promise.all(strays)
+      bed.serve(echo)
+      assert.deepEqual(await Array.fromAsync(bed.tasks.map(range(500))), range(500))
+      await bed.tasks.end()
+      for (const stray of greeted) assert.deepEqual((await stray.receive()).tasks, [])
+    })
+    assert.deepEqual(warnings, [])
+  })
+
+  it("ignores a reply for another worker's batch", async () => {
+    await using bed = new Bed()
+    const [honest, forger] = [bed.connectRaw(), bed.connectRaw()]
+    const results = [bed.tasks.run('first')]
+    await honest.join()
+    const { id } = await honest.receive()
+    results.push(bed.tasks.run('second'))
+    await forger.join()
+    const own = await forger.receive()
+    await forger.socket.sendJson({ id, results: ['forged'] })
+    await forger.socket.sendJson({ id: own.id, results: ['own'] })
+    await results[1]
+    await honest.socket.sendJson({ id, results: ['honest'] })
+    assert.deepEqual(await Promise.all(results), ['honest', 'own'])
+  })
+
+  it('fails only the task whose result exceeds maxMessageSize', async () => {
+    await using bed = new Bed<number, string>(undefined, new Dispatcher({ maxMessageSize: 10_000 }))
+    bed.serve((n) => 'x'.repeat(n === 30 ? 20_000 : 1))
+    const outcomes = await Array.fromAsync(bed.tasks.map(range(60)).settled())
+    const failed = outcomes.filter((each) => each.status === 'rejected')
+    assert.deepEqual(
+      failed.map(({ index }) => index),
+      [30],
+    )
+    assert.match(String(failed[0]?.reason), /Task 30 is not repeated again.*maxMessageSize/)
+  })
+})

@@ -16,6 +16,7 @@ const COMMANDS = {
   },
   benchmark: {
     programs: new Map([
+      ['tasks', 'benchmark/tasks/main.ts'],
       ['remote', 'benchmark/remote/main.ts'],
       ['dashboard', 'benchmark/dashboard/main.ts'],
       ['engine', 'benchmark/engine/main.ts'],

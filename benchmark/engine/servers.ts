@@ -11,6 +11,7 @@ import { reportMissing } from '../method/settings.ts'
 /** A running server on 127.0.0.1. */
 export interface Server {
   port: number
+  pid: number
   stop(): Promise<void>
 }
 
@@ -73,7 +74,7 @@ async function startServer(
     await once(server, 'exit')
     removeFolder()
   }
-  return { port, stop }
+  return { port, pid: server.pid ?? Number.NaN, stop }
 }
 
 async function findFreePort(): Promise<number> {

@@ -281,6 +281,8 @@ export const objects: Readonly<Record<string, Factory>> = {
     fresh: (n) => (n % 2 ? new czmq.CertificateStore() : new czmq.CertificateStore(directory())),
   },
   CzmqError: { fresh: () => new czmq.CzmqError('EAGAIN', 'fuzz') },
+  Dispatcher: { fresh: () => new czmq.Dispatcher() },
+  TaskWorker: { fresh: () => new czmq.TaskWorker() },
   Gossip: { fresh: () => new czmq.Gossip(), costly: true },
   Handle: { fresh: freshSocket, used: message },
   Observer: {

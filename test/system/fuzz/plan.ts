@@ -45,7 +45,7 @@ export function selectOperations(only = ''): Operation[] {
   return exact.length > 0 ? exact : all.filter(({ name }) => name.includes(only))
 }
 
-/** Returns the draft socket classes if the library lacks them. */
+/** Returns the socket classes that the library cannot offer. */
 function missingClasses(): Set<string> {
   const missing = [...classes()].filter(([, each]) => {
     if (!(each.prototype instanceof Socket)) return false
@@ -53,7 +53,7 @@ function missingClasses(): Set<string> {
       ;(Reflect.construct(each, []) as Socket).close()
       return false
     } catch (error) {
-      return Reflect.get(Object(error), 'code') === 'ERR_CZMQ_SYMBOL'
+      return ['ERR_CZMQ_SYMBOL', 'ENOTSUP'].includes(Reflect.get(Object(error), 'code'))
     }
   })
   return new Set(missing.map(([name]) => name))

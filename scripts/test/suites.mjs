@@ -161,10 +161,10 @@ const SUITES_UNDER_STRAIN = {
     minutes: 1,
     files: ['test/examples/long.ts'],
   },
-  'pipeline-faults': {
-    purpose: 'a pipeline through random restarts, kills and broken links',
-    files: ['test/examples/pipeline-faults.long.test.ts'],
-    variables: { PIPELINE_EVENTS: '220' },
+  'task-faults': {
+    purpose: 'a Dispatcher whose workers leave, are killed or are frozen',
+    files: ['test/tasks/chaos.long.test.ts'],
+    variables: { TASK_CHAOS_SEEDS: '30' },
   },
   'remote-faults': {
     purpose: '@czmq/remote under load and faults',

@@ -1,0 +1,15 @@
+/**
+ * Prints the SHA-256 of each line of stdin, in order. Its workers may come and go.
+ *
+ *     node examples/tasks/dispatcher.ts KEYS ADDRESS
+ */
+import { createInterface } from 'node:readline'
+import { curveServer, Dispatcher } from 'czmq'
+
+const [keys, address = ''] = process.argv.slice(2)
+
+const tasks = new Dispatcher<string, string>()
+curveServer(tasks, { certificate: `${keys}/dispatcher`, allow: `${keys}/allowed` })
+await tasks.bind(address)
+for await (const digest of tasks.map(createInterface(process.stdin))) console.log(digest)
+await tasks.end()

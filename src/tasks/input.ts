@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { types } from 'node:util'
 import { copyIfCollection } from '../../packages/shared/src/collection-copy.ts'
-import { invalidType } from '../common/errors.ts'
+import { invalidType, invalidValue } from '../common/errors.ts'
 import { checkAwaited } from '../common/options.ts'
 
 /** What takes the items of an {@link Input}. */
@@ -24,6 +25,7 @@ export class Input {
   /** Gets the iterator at once, because `readline` and others drop what they emit before that. */
   constructor(items: Iterable<unknown> | AsyncIterable<unknown>) {
     checkAwaited('items', items)
+    if (types.isUint8Array(items)) throw invalidValue('items', 'is one value of bytes. Put it into an array')
     if (
       typeof items !== 'object' ||
       items === null ||

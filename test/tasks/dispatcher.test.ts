@@ -235,6 +235,7 @@ describePatched('Dispatcher', () => {
     for (const items of ['text', 5, {}, null])
       assert.throws(() => tasks.map(items as never), { code: 'ERR_INVALID_ARG_TYPE' })
     assert.throws(() => tasks.map(Promise.resolve([]) as never), /Await it first/)
+    assert.throws(() => tasks.map(Buffer.from('bytes')), /Put it into an array/)
     for (const options of [{ order: false }, { ordered: 0 }, { timeout: -2 }, { signal: {} }, null]) {
       assert.throws(() => tasks.map([], options as never), { code: /^ERR_/ })
       await assert.rejects(tasks.run(1, options as never), { code: /^ERR_/ })

@@ -6,7 +6,21 @@ import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
-import { C, liveHandles, Pull, Push, Reply, Request, zctx, zmq, zsocket, zstr } from '../../../dist/index.js'
+import {
+  C,
+  Dispatcher,
+  library,
+  liveHandles,
+  Pull,
+  Push,
+  Reply,
+  Request,
+  TaskWorker,
+  zctx,
+  zmq,
+  zsocket,
+  zstr,
+} from '../../../dist/index.js'
 import { endings } from './endings.mjs'
 
 const CHECK_TIMEOUT_MS = 60_000
@@ -55,6 +69,19 @@ const checks = {
     await sender.send(frames, WAIT_OPTIONS)
     assert.deepEqual(await receiver.receive(WAIT_OPTIONS), frames)
     close(sender, receiver)
+  },
+
+  'runs tasks, or refuses them by name': async () => {
+    if (!library.patched) return assert.throws(() => new Dispatcher(), { code: 'ENOTSUP' })
+    const [tasks, worker] = [new Dispatcher(), new TaskWorker()]
+    worker.connect(await tasks.bind('tcp://127.0.0.1:*'))
+    const serving = worker.serve(async (task) => task, { concurrency: 2 })
+    const items = Array.from({ length: 2000 }, (_, number) => ({
+      number,
+      bytes: Buffer.alloc(number % 3, 1),
+    }))
+    assert.deepEqual(await Array.fromAsync(tasks.map(items, WAIT_OPTIONS)), items)
+    await Promise.all([tasks.end(), serving])
   },
 
   'answers requests': async () => {

@@ -1,4 +1,4 @@
-import { Context, library, Router, type Socket, Subscriber } from '../index.ts'
+import { Context, library, Pull, Router, type Socket, Subscriber } from '../index.ts'
 import { interruption } from './ending.ts'
 import { printNotice } from './output.ts'
 import { Peers } from './peers.ts'
@@ -15,6 +15,7 @@ export interface EndpointOptions extends SecurityOptions {
   linger?: number | undefined
   identity?: string | undefined
   subscribe?: string[] | undefined
+  senders?: number | undefined
   ipv6?: boolean | undefined
   maxMessageSize?: number | undefined
   verbose?: boolean | undefined
@@ -106,10 +107,16 @@ async function applyOptions(socket: Socket, options: EndpointOptions): Promise<v
   if (options.subscribe && !(socket instanceof Subscriber))
     throw new UsageError('--subscribe needs the socket type sub')
   if (socket instanceof Subscriber) socket.subscribe(...(options.subscribe ?? ['']))
+  if (options.senders !== undefined) expectSenders(socket, options.senders)
   // Fail on an unroutable message instead of dropping it silently
   if (socket instanceof Router) socket.mandatory = true
   await applySecurity(socket, options)
   interruption.addEventListener('abort', () => closeImmediately(socket), { once: true })
+}
+
+function expectSenders(socket: Socket, count: number): void {
+  if (!(socket instanceof Pull)) throw new UsageError('--senders needs the socket type pull')
+  socket.senders = count
 }
 
 function setIdentity(socket: Socket, identity: string): void {

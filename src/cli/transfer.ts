@@ -1,10 +1,11 @@
-import { CzmqError, type Readable, type Socket, type Writable } from '../index.ts'
+import { CzmqError, Pull, type Readable, type Socket, type Writable } from '../index.ts'
 import { checkSignals, interruption, isSignalCheckDue } from './ending.ts'
 import type { Format } from './formats.ts'
 import type { OpenedSocket } from './opening.ts'
 import { print } from './output.ts'
 import { createRateLimiter } from './pace.ts'
 import { NoPeerLeft } from './peers.ts'
+import { Failure } from './problems.ts'
 import type { ProgressCounter } from './tally.ts'
 import { TimedOut } from './timeout.ts'
 
@@ -90,12 +91,26 @@ export async function receiveAll(
   const batchSize = throttle ? 1 : MAX_BATCH_MESSAGES
   for (let left = count; left > 0;) {
     const options = { timeout, signal: interruption }
-    const batch = await explainTimeout(opened, socket.receiveMany(Math.min(batchSize, left), options))
+    const receiving = socket.receiveMany(Math.min(batchSize, left), options)
+    const batch = await explainTimeout(
+      opened,
+      receiving.catch((error) => checkEnd(socket, error)),
+    )
+    if (batch === null) return
     left -= batch.length
     for (const message of batch) tally.add(message)
     await print(Buffer.concat(batch.map((message) => format.encode(message))))
     if (throttle) await throttle()
   }
+}
+
+/** Returns null if a receive has failed only because `--senders` has closed the socket after its last message. */
+function checkEnd(socket: Socket, error: unknown): null {
+  if (!(socket instanceof Pull) || !(error instanceof CzmqError) || interruption.aborted) throw error
+  if (error.code === 'ECONNRESET')
+    throw new Failure('a sender has left before its end, so messages may be missing')
+  if (!socket.closed || (error.code !== 'EAGAIN' && error.code !== 'EBADF')) throw error
+  return null
 }
 
 /** Awaits a socket call. Turns a timeout into a `Failure` that describes the state of the peers. */

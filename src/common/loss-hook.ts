@@ -8,3 +8,6 @@ export const FAIL_ON_LOSS: unique symbol = Symbol.for('czmq.failOnLoss')
 export interface LossHook {
   [FAIL_ON_LOSS]?: (line: string) => void
 }
+
+/** An `end` whose options have this key delivers the messages, but does not mark the end. The command uses it after an error. */
+export const WITHOUT_MARK: unique symbol = Symbol.for('czmq.withoutMark')

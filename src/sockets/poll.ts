@@ -26,7 +26,7 @@ interface Member<S> {
  * @throws TypeError `ERR_INVALID_ARG_TYPE` for a value that is not a socket that can receive,
  *   `ERR_INVALID_ARG_VALUE` for one that appears twice.
  * @throws {@link CzmqError} (the iteration) `EAGAIN` on timeout; or the signal's reason, or the error for an
- *   invalid option.
+ *   invalid option; `ECONNRESET` or `ECONNABORTED` as a loop over one of the sockets would.
  * @example
  * ```ts
  * for await (const { socket } of poll([orders, commands])) {
@@ -82,6 +82,11 @@ function checkSockets<S extends ReadableSocket>(sockets: Iterable<S>): S[] {
   return [...list]
 }
 
+/** The error of a closed socket that may lack messages of its senders. */
+function failureOf({ socket }: Member<ReadableSocket>): Error | null {
+  return socket.closed ? internals(socket).receiver.senders.failure : null
+}
+
 type Result<S extends ReadableSocket> = IteratorResult<PollEvent<S>, undefined>
 
 class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<S>, undefined> {
@@ -107,6 +112,7 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
   }
 
   #createMember(socket: S): Member<S> {
+    internals(socket).receiver.senders.hasLoop = true
     const member: Member<S> = {
       socket,
       readiness: readinessOf(internals(socket)),
@@ -150,7 +156,9 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
   #serve(): void {
     while (this.#waiters.size > 0) {
       const member = this.#nextReady()
-      if (member) this.#waiters.shift()?.resolve({ value: { socket: member.socket }, done: false })
+      const failure = member && failureOf(member)
+      if (failure) this.#waiters.shift()?.reject(failure)
+      else if (member) this.#waiters.shift()?.resolve({ value: { socket: member.socket }, done: false })
       else if (this.#watching.size + this.#candidates.size > 0) return
       else this.#waiters.shift()?.resolve({ value: undefined, done: true })
     }
@@ -158,8 +166,8 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
   }
 
   /**
-   * Returns the first readable candidate. Candidates that are not readable are watched, and closed ones are
-   * dropped.
+   * Returns the first candidate that is readable or has failed. Candidates that are not readable are watched,
+   * and closed ones are dropped.
    */
   #nextReady(): Member<S> | undefined {
     for (let member = this.#candidates.peek(); member; member = this.#candidates.peek()) {
@@ -176,6 +184,7 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
         return member
       }
       if (!member.readiness.closed) this.#watch(member)
+      else if (failureOf(member)) return member
     }
     return undefined
   }

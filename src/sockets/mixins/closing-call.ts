@@ -1,0 +1,58 @@
+// What `end` and `drain` share: they close a socket once that loses nothing. The socket stays open while they wait,
+// so it keeps its heartbeats, its authenticator and its reconnections.
+
+import { abandonMessages, forgiveLosses } from '../../raw/io/delivery.ts'
+import { internals, type Socket } from '../base/socket.ts'
+import { type PollingCall, pollUntil, requirePatches } from '../io/polling.ts'
+import { checkAbortedOptions, timeoutError, type WaitOptions } from '../io/waiting.ts'
+
+/** What `end` or `drain` waits for. */
+export interface Ending {
+  readonly name: string
+  readonly isDone: (call: PollingCall, left: number) => Promise<boolean>
+  /** Whether the call resolves although a timeout, an abort or a close has ended its wait. */
+  readonly isDoneEnough?: () => boolean
+}
+
+const results = new WeakMap<Socket, Promise<void>>()
+const interrupted = new WeakSet<Socket>()
+
+/** Whether the program has closed the socket during the wait. */
+export function wasInterrupted(socket: Socket): boolean {
+  return interrupted.has(socket)
+}
+
+/** Waits, and then closes the socket. The first check is synchronous. Further calls have the result of the first. */
+export async function closeOnce(
+  socket: Socket,
+  ending: Ending,
+  options: WaitOptions | undefined,
+): Promise<void> {
+  requirePatches(ending.name)
+  const { core, sender } = internals(socket)
+  const call = { core, sender, timeout: checkAbortedOptions(options), signal: options?.signal }
+  if (!results.has(socket)) {
+    core.checkOpen()
+    results.set(socket, closeWhenDone(socket, ending, call))
+  }
+  await results.get(socket)
+}
+
+async function closeWhenDone(socket: Socket, ending: Ending, call: PollingCall): Promise<void> {
+  const { core, sender, timeout } = call
+  sender.refuseMessages()
+  try {
+    if (await pollUntil(call, (left) => ending.isDone(call, left))) return
+    const description = `${core.name}.${ending.name} has discarded the remaining messages, because it`
+    throw timeoutError({ description }, timeout)
+  } catch (error) {
+    if (ending.isDoneEnough?.()) return
+    if (core.closed) interrupted.add(socket)
+    // A borrowed handle stays open, so its messages are left to its owner
+    else (core.isBorrowed ? forgiveLosses : abandonMessages)(core.pointer)
+    sender.dropWaitingCalls()
+    throw error
+  } finally {
+    socket.close()
+  }
+}

@@ -16,6 +16,7 @@ export const PAGE: string = `<!doctype html>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>Services</title>
+<link rel="icon" href="data:,">
 <style>${style}</style>
 </head>
 <body>
@@ -31,6 +32,8 @@ const POLICY = [
   `script-src ${sha256(script)}`,
   `style-src ${sha256(style)}`,
   "connect-src 'self'",
+  // For the empty icon, without which Firefox asks for /favicon.ico and logs a violation
+  'img-src data:',
   "base-uri 'none'",
   "form-action 'none'",
   "frame-ancestors 'none'",

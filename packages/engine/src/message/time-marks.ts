@@ -2,7 +2,7 @@
 // czmq_engine/time_marks.py is the other side.
 //
 //   form   `ZONE|UNIT`. The zone is empty for a time without one, and the unit is `us` if it is absent. A further
-//          `|fold` means the second pass of a repeated hour
+//          `|fold` means the second pass of a repeated hour. With a zone, only a `datetime` lacks the unit
 //   rest   the seconds by which the time's clock is ahead of the Date: its UTC offset, and its part below a millisecond
 //
 // The rest of a Date that the program has made or changed is NaN. A column's mark is `FORM;RESTS` (see time-rests.ts).

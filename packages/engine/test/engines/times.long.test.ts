@@ -97,6 +97,23 @@ describeWith('pandas', hasPackage('pandas'), 'a time that returns to Python', fu
     equal(await evaluate('(times[1] - times[0]).total_seconds() / 3600', { times: getDates(night) }), 7)
   })
 
+  for (const zone of ['"Europe/Berlin"', '"dateutil/Europe/Berlin"'])
+    it(`combines with others across a change of the clock, in ${zone}`, async () => {
+      await berlin.each.execute(
+        `days = pd.Series(1, pd.date_range("2024-03-28", periods=6, tz=${zone}, name="at"))`,
+      )
+      const ends = await evaluate('[days.index.min(), days.index.max()]')
+      const rows = [...(await evaluate<Times>('days'))]
+      const uses = `[len(days.loc[ends[0]:ends[1]]), len(days.truncate(*ends)), len(pd.date_range(*ends, freq="60min")),
+        pd.DataFrame(rows)["at"].dt.day.tolist(), bool(pd.DataFrame(rows)["at"].dtype == days.index.dtype)]`
+      deepEqual(await evaluate(uses, { ends, rows }), [6, 6, 120, [28, 29, 30, 31, 1, 2], true])
+    })
+
+  it('is a datetime with a fixed offset if it has left as a datetime', async () => {
+    const time = await evaluate('dt.datetime(2024, 3, 1, tzinfo=dateutil.tz.gettz("Europe/Berlin"))')
+    deepEqual(await evaluate('[type(time).__name__, str(time.tzinfo)]', { time }), ['datetime', 'UTC+01:00'])
+  })
+
   for (const [zone, expected] of Object.entries({
     None: ['2024-03-01T00:00:00', '2024-07-01T14:00:00'],
     '"Asia/Tokyo"': ['2024-03-01T00:00:00+09:00', '2024-07-01T21:00:00+09:00'],

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import sys
+
 from .state import import_optional
 from .times import (
     OUT_OF_RANGE_MESSAGE,
@@ -36,7 +38,9 @@ def encode_time(value: datetime) -> dict:
         form = format_form('', getattr(value, 'unit', DEFAULT_UNIT), value.fold)
     else:
         ms = (since - offset) // millisecond
-        form = format_form(get_zone_name(value.tzinfo), getattr(value, 'unit', DEFAULT_UNIT))
+        form = get_zone_name(value.tzinfo)
+        if hasattr(value, 'nanosecond'):  # the unit tells a Timestamp from a datetime
+            form += f'|{getattr(value, "unit", DEFAULT_UNIT)}'
 
     nanoseconds = value.microsecond % 1000 * 1000 + getattr(value, 'nanosecond', 0)
     return tag_time(ms, form, ((wall - ms) * NS_PER_MS + nanoseconds) / 1e9)
@@ -96,6 +100,27 @@ def format_column_mark(zone: str, values: Any, offsets: Any, np: Any) -> str:
 
 
 def restore_time(ms: int, form: str, rest: float) -> datetime:
+    """Gives a time from pandas its named zone, because pandas refuses to combine different offsets."""
+    value = restore_with_offset(ms, form, rest)
+    zone, _, unit = form.partition('|')
+    if zone in ('', 'UTC') or not unit:
+        return value
+    # The columns of polars have a unit, too
+    pd = None if 'polars' in sys.modules and 'pandas' not in sys.modules else import_optional('pandas')
+    if not pd:
+        return value
+
+    try:
+        stamp = pd.Timestamp(value).tz_convert(zone)
+        if hasattr(stamp, 'as_unit'):
+            stamp = stamp.as_unit(unit, round_ok=False)
+    except (KeyError, OverflowError, ValueError):  # this engine lacks the zone, or the time is out of range
+        return value
+    # The zone may have other rules here, as the local zone of another machine does
+    return stamp if stamp.utcoffset() == value.utcoffset() else value
+
+
+def restore_with_offset(ms: int, form: str, rest: float) -> datetime:
     """Gives an aware time a fixed offset. With a ZoneInfo, Python would subtract wall times, unlike pandas."""
     from datetime import datetime, timedelta, timezone
 

@@ -16,7 +16,13 @@ export async function catchUp(
   missed: Restoration,
   join: () => void,
 ): Promise<void> {
+  // The engines have started with the installed files, which `restart` may have removed since
+  const hasRemovedFile = ({ restoration }: EngineQueue) =>
+    restoration.installs.some((call) => !missed.has(call))
   for (;;) {
+    const outdated = engineQueues.filter(hasRemovedFile)
+    if (outdated.length > 0) await Promise.all(outdated.map((engineQueue) => engineQueue.restart()))
+
     const calls = missed.replay()
     const subjects = new Set<string>()
     let replies: Promise<unknown> = Promise.resolve()
@@ -39,9 +45,10 @@ export async function catchUp(
 }
 
 async function repeat(engineQueue: EngineQueue, call: RepeatedCall): Promise<void> {
+  if (engineQueue.restoration.has(call)) return
   const task = new Task({ ...call, kind: KIND.CALL, callee: null, origin: {}, options: {} })
+  task.onValue = () => engineQueue.restoration.record(call)
   await getTaskQueue(engineQueue).run(task)
-  engineQueue.restoration.record(call)
   // A new process would get the same state
   engineQueue.lifetime.hasState = false
 }

@@ -23,4 +23,6 @@ export type DefineBody = Definition & {
   /** The function's name, for the host's metrics. */
   name: string
   args?: unknown[]
+  /** For `setup`: whether the engine sends ASSIGNED for the variables that it creates. */
+  watch?: true
 }

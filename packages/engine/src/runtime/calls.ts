@@ -1,6 +1,7 @@
 // The engine's built-in calls, such as `set` and `evaluate`.
 
-import { install } from './installed.ts'
+import { setAndWatch } from './assignments.ts'
+import { install } from './install.ts'
 import * as namespace from './namespace.ts'
 
 type Call = (...args: never[]) => unknown
@@ -15,7 +16,7 @@ const BENCHMARK_ITERATIONS = 1_000_000
  */
 export function createCalls(folder: string): Readonly<Record<string, Call>> {
   return {
-    set: namespace.set,
+    set: setAndWatch,
     get: namespace.get,
     names: namespace.listNames,
     clear: namespace.clear,

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { basename } from 'node:path'
 import { CODE_FILE, importFromWorkingFolder } from './code.ts'
-import { findInstalledFile } from './installed.ts'
+import { findInstalledFile } from './loader.ts'
 
 type Exports = Record<string, unknown>
 

@@ -158,6 +158,16 @@ describe('a new process', () => {
       equal(await engines.at(0)?.run(job), 2)
     })
 
+    it('lacks a value of set that the other engines have given up meanwhile', async () => {
+      await using engines = await start({ count: 2 })
+      await engines.each.set({ rate: 2 })
+      await bringDown(engines)
+      await engines.each.execute('rate = 1')
+      remove('outage')
+      await until(() => engines.length === 2)
+      deepEqual(await listValues(engines), [1, 1])
+    })
+
     it('does not keep a value that was cleared while it was receiving it', async () => {
       await using engines = await start()
       await bringDown(engines)
@@ -248,6 +258,31 @@ describe('a new process', () => {
       remove('refusal')
       await whenJoined()
       deepEqual(await listValues(engines), [2, 2])
+    })
+
+    it('lacks a value of set that all engines have given up, and has one that only some have', async () => {
+      const { engines, addHost, whenJoined } = await findFirst()
+      await addHost()
+      await whenJoined()
+      await engines.each.set({ rate: 2, other: 2 })
+      await engines.each.execute('rate = 1')
+      await engines.at(0)?.execute('other = 3')
+      await addHost()
+      await until(() => engines.length === 3)
+      deepEqual(await engines.at(2)?.get(['rate', 'other']), { rate: 1, other: 2 })
+    })
+
+    it('has the installed files before its setup', async () => {
+      const load = async () => {
+        const specifier = './job.mjs'
+        Object.assign(globalThis, { rate: (await import(specifier)).default() })
+      }
+      const file = writeJob()
+      const { engines, addHost, whenJoined } = await findFirst({ setup: load })
+      await engines.each.install(file)
+      await addHost()
+      await whenJoined()
+      equal(await engines.at(1)?.get('rate'), 2)
     })
 
     it('repeats nothing in a session, and neither does a replacement', async () => {

@@ -16,6 +16,7 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Callable
 
+    from .imports import Imports
     from .namespace import Namespace
 
 MAX_SOURCES = 10_000  # the same as MAX_FUNCTIONS in schedule/sent-functions.ts
@@ -24,12 +25,15 @@ MAX_SOURCES = 10_000  # the same as MAX_FUNCTIONS in schedule/sent-functions.ts
 class Functions:
     """Loads each function on first use, so that any problem with it becomes the error of a task."""
 
-    def __init__(self, namespace: Namespace) -> None:
+    def __init__(self, namespace: Namespace, imports: Imports) -> None:
         self.namespace = namespace
+        self.imports = imports
         self.definitions: dict[float, tuple[str, list]] = {}
         self.ready: dict[float, Callable[..., Any]] = {}
         # Maps each source to its function and module name, so that a source runs only once
         self.by_source: OrderedDict[str, tuple[Any, str]] = OrderedDict()
+        self.source_files: dict[str, str] = {}  # the file name of each source's code, by its module name
+        self.expression_names: dict[str, tuple[str, ...]] = {}  # the names that each expression has evaluated
         self.lock = threading.RLock()
 
     def define(self, number: float, body: str, frames: list) -> None:
@@ -43,13 +47,39 @@ class Functions:
         engine = state.engine
         body, frames = self.definitions[number]
         about = decode(parse(body)[0], frames)
+        ready = self.ready  # with `concurrency`, an installation may discard it while the function loads
         function = self.find(about)
         if 'use' in about:
-            function = apply_use(function, about['use'], about['args'])
+            function = apply_use(function, about['use'], about['args'], about.get('watch', False))
         if number in self.definitions:
-            self.ready[number] = function
+            ready[number] = function
         engine.send(LOADED, engine.running(), 'null')
         return function
+
+    def drop_modules(self, unloaded: dict[str, Any]) -> None:
+        """Makes functions resolve their modules again. The unloaded sources run again at their next call."""
+        with self.lock:
+            for source, (_, module) in list(self.by_source.items()):
+                if module in unloaded:
+                    del self.by_source[source]
+                    self.forget_module(module)
+            self.ready = {}
+
+    def drop_expressions(self, variables: set[str]) -> None:
+        """Drops the expressions that have taken their function from one of the variables, or from an import."""
+        names = variables | {'__import__', 'import_module'}
+        with self.lock:
+            for source, used in list(self.expression_names.items()):
+                if not names.isdisjoint(used):
+                    del self.by_source[source], self.expression_names[source]
+            self.ready = {}
+
+    def forget_module(self, name: str) -> None:
+        from .source_module import remove_module
+
+        remove_module(name)
+        self.imports.forget(name)
+        self.imports.source_modules.pop(self.source_files.pop(name, ''), None)
 
     def find(self, about: dict[str, Any]) -> Any:
         if about['kind'] == 'module':
@@ -62,9 +92,9 @@ class Functions:
                 self.by_source[source] = self.compile(source)
             self.by_source.move_to_end(source)
             if len(self.by_source) > MAX_SOURCES:
-                from .source_module import remove_module
-
-                remove_module(self.by_source.popitem(last=False)[1][1])
+                oldest, (_, module) = self.by_source.popitem(last=False)
+                self.expression_names.pop(oldest, None)
+                self.forget_module(module)
             return self.by_source[source][0]
 
     def compile(self, source: str) -> tuple[Any, str]:
@@ -85,25 +115,28 @@ class Functions:
             raise TypeError(
                 f'python() needs a function, but its source gives a value of type {type(value).__name__}'
             )
+        self.expression_names[source] = code.co_names
         return value, ''
 
     def run_as_module(self, source: str) -> tuple[Any, str]:
         from hashlib import sha256
 
-        from .source_module import new_module, remove_module, run_source
+        from .source_module import new_module, run_source
 
         space, text = self.namespace, dedent_source(source)
         # The name must be the same in all engines, because pickles contain it
         name = SOURCE_PREFIX + sha256(source.encode(errors='backslashreplace')).hexdigest()[:16]
         module = new_module(name, text, space.get_source_folder())
+        file = self.source_files[name] = space.sources.name(text)
+        self.imports.source_modules[file] = name
         try:
-            return run_source(text, space.sources.name(text), module, space.variables), module.__name__
+            return run_source(text, file, module, space.variables), name
         except BaseException:
-            remove_module(module.__name__)
+            self.forget_module(name)
             raise
 
 
-def apply_use(function: Callable[..., Any], use: str, args: list) -> Callable[..., Any]:
+def apply_use(function: Callable[..., Any], use: str, args: list, watches: bool) -> Callable[..., Any]:
     """Wraps a function so that it is called as `use` specifies. See message/definition.ts."""
     engine = state.engine
     named = args.pop() if args and type(args[-1]) is Kwargs else {}
@@ -122,6 +155,8 @@ def apply_use(function: Callable[..., Any], use: str, args: list) -> Callable[..
     def setup() -> None:
         engine.resolve(with_arguments())
         engine.share_context()
+        if watches:
+            engine.assignments.watch_setup_variables()
 
     def stream(key: str, /, *own: Any, **own_named: Any) -> None:
         engine.streams.open(key, lambda: function(*own, **own_named))

@@ -7,6 +7,8 @@ import os
 import sys
 from types import ModuleType
 
+from . import state
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
@@ -58,6 +60,8 @@ def load(module: str) -> ModuleType:
         )
     folder, file = os.path.split(os.path.realpath(module))
     path, name = os.path.join(folder, file), os.path.splitext(file)[0]
+    if file in state.engine.installed.texts and folder == os.getcwd():
+        return importlib.import_module(name)
     while os.path.exists(
         os.path.join(folder, '__init__.py')
     ):  # import it as part of its package, so that it can import its siblings

@@ -1,8 +1,7 @@
-"""The engine's variables and installed modules."""
+"""The engine's variables."""
 
 from __future__ import annotations
 
-import importlib
 import os
 import sys
 from time import perf_counter
@@ -10,6 +9,7 @@ from time import perf_counter
 from . import state
 from .decoding import call
 from .modules import follow_path, is_file, load
+from .outdated import check_not_outdated
 from .sources import COROUTINE, Sources
 
 TYPE_CHECKING = False
@@ -48,7 +48,7 @@ class Namespace:
     def value(self, name: str) -> Any:
         if name not in self.variables:
             raise NameError(f'name {name!r} is not defined in the engine')
-        return self.variables[name]
+        return check_not_outdated(self.variables[name])
 
     def evaluate(self, code: str, values: dict[str, Any] | None = None) -> Any:
         self.set(values)
@@ -105,34 +105,11 @@ class Namespace:
             sys.path.insert(0, folder)
         return folder
 
-    def install(self, files: list[list[str]]) -> None:
-        """Writes source files, and unloads the modules that they replace."""
-        folder = self.get_source_folder()
-        for name, text in files:
-            path = os.path.realpath(os.path.join(folder, name))
-            if not path.startswith(folder + os.sep):
-                raise ValueError(f'{name!r} is not a valid file name: it must not lead out of the folder')
-            os.makedirs(os.path.dirname(path), exist_ok=True)
-            with open(path, 'w', encoding='utf-8', newline='') as file:
-                file.write(text)
-            self.forget(path)
-        importlib.invalidate_caches()
-
     def remove_folder(self) -> None:
         if self.own_folder:
             import shutil
 
             shutil.rmtree(self.own_folder, ignore_errors=True)
-
-    def forget(self, path: str) -> None:
-        from importlib.util import cache_from_source
-
-        for name, module in list(sys.modules.items()):
-            if getattr(module, '__file__', None) == path:
-                del sys.modules[name]
-        # Python would reuse the cached bytecode if the new source has the same size and modification second
-        if path.endswith('.py') and os.path.exists(cache_from_source(path)):
-            os.remove(cache_from_source(path))
 
     def look(self, path: list[str]) -> Any:
         first, *rest = path

@@ -14,6 +14,8 @@ import { chooseWaitMs, LOADS, type LoadName, UNEVEN_TASKS } from './loads.ts'
 const PEER = typeScriptProgram(join(import.meta.dirname, 'peer.ts'))
 const PEERS_FOLDER = join(import.meta.dirname, '../engine')
 const TURN_MS = 400
+/** V8 needs thousands of tasks to optimise the workers. BullMQ would take minutes for them, so it gets the usual warm-up. */
+const LARGE_WARM_UP = 6000
 const PUSH_PULL = ['czmq PUSH/PULL', 'zeromq.js PUSH/PULL'] as const
 const POOLS = ['piscina', 'BullMQ'] as const
 
@@ -37,6 +39,7 @@ async function startContestant(name: ContestantName, load: LoadName): Promise<Ru
   await Promise.all(workers.map((worker) => worker.line()))
 
   const { run, pids, stop } = createRunner([source], workers)
+  if (load === 'large' && !server && !settings.smoke) await run(LARGE_WARM_UP)
   return {
     run,
     pids: server ? [...pids, server.pid] : pids,

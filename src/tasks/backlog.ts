@@ -4,6 +4,8 @@ import { MAX_BATCH_BYTES } from './wire.ts'
 
 /** Each slot has one batch, and two more wait for it. */
 const BATCHES_PER_SLOT = 3
+/** With many workers, more open tasks than this cost more in garbage collection than their larger batches save. */
+const MAX_BATCHED_TASKS = 100_000
 /** Workers continue behind a slow task until the unread results have this size. */
 const MAX_UNREAD_BYTES = 64 * 2 ** 20
 /** The memory that a settled task needs beside its result. */
@@ -40,7 +42,8 @@ export class Backlog {
 
   /** Whether workers with these sums could use a further task. */
   hasRoom({ slots, capacity }: { slots: number; capacity: number }): boolean {
-    if (this.isFull || this.open.size > BATCHES_PER_SLOT * capacity) return false
+    const most = Math.min(BATCHES_PER_SLOT * capacity, BATCHES_PER_SLOT * slots + MAX_BATCHED_TASKS)
+    if (this.isFull || this.open.size > most) return false
     return this.open.size <= slots || this.#openBytes <= BATCHES_PER_SLOT * slots * MAX_BATCH_BYTES
   }
 

@@ -30,6 +30,7 @@ export class BatchRun {
   readonly #budget: number
   readonly #controller = new AbortController()
   #results: Payload[] = []
+  #begunCount = 0
   #bytes = 0
   #startedAt = 0
   #timer: NodeJS.Timeout | undefined
@@ -56,14 +57,13 @@ export class BatchRun {
     this.#startedAt = monotonicTime()
 
     try {
-      let left = this.#host.isLeaving || this.#isStopped ? 0 : this.#tasks.length
-      for (let index = 0; left-- > 0; index++) {
-        let result = handler(this.#tasks[index], context)
+      for (let goesOn = this.#hasWork; goesOn;) {
+        let result = handler(this.#tasks[this.#begunCount++], context)
         if (isThenable(result)) {
-          if (left > 0) this.#timer ??= this.#startTimer()
+          if (this.#tasks.length > 1) this.#timer ??= this.#startTimer()
           result = await result
         }
-        if (!this.#addResult(encode(result, 'result'), left)) break
+        goesOn = this.#addResult(encode(result, 'result'))
       }
     } catch (thrown) {
       error = describeError(thrown)
@@ -74,15 +74,18 @@ export class BatchRun {
     this.#host.onReply(this, { id: this.id, results: this.#results, error, time })
   }
 
+  get #hasWork(): boolean {
+    return this.#begunCount < this.#tasks.length && !this.#isStopped && !this.#host.isLeaving
+  }
+
   get #elapsedMs(): number {
     return monotonicTime() - this.#startedAt
   }
 
   /** Returns whether the next task may begin. */
-  #addResult(result: Payload, left: number): boolean {
+  #addResult(result: Payload): boolean {
     this.#bytes += result.size
-    const isStopped = left === 0 || this.#isStopped || this.#host.isLeaving
-    const goesOn = !isStopped && this.#bytes < MAX_BATCH_BYTES && this.#elapsedMs <= this.#budget
+    const goesOn = this.#hasWork && this.#bytes < MAX_BATCH_BYTES && this.#elapsedMs <= this.#budget
     // The next task may reuse the buffers. The last result is sent at once
     this.#results.push(goesOn ? takeSnapshot(result) : result)
     return goesOn

@@ -59,7 +59,7 @@ export class Hub {
   submit(item: unknown, owner: TaskOwner, index?: number): Task {
     this.scheduleUpdate()
     try {
-      const task = new Task(owner, index, takeSnapshot(encode(item, 'task')))
+      const task = new Task(owner, index, takeSnapshot(encode(item, 'task', index)))
       this.scheduler.add(task)
       return task
     } catch (error) {

@@ -9,6 +9,7 @@ export type Send = (order: Order<Payload>) => boolean
 /** One connection, as the scheduler sees it. A worker that reconnects gets a new link. */
 export class Link {
   readonly send: Send
+  readonly connectedAt: number
   readonly pace = new Pace()
   /** The batches that the worker has not finished, by id. */
   readonly batches = new Map<string, Batch>()
@@ -21,8 +22,9 @@ export class Link {
   /** The number of losses after which the worker is known to have been alive. */
   survivedLosses = -1
 
-  constructor(send: Send) {
+  constructor(send: Send, connectedAt: number) {
     this.send = send
+    this.connectedAt = connectedAt
   }
 
   get hasFreeSlot(): boolean {

@@ -15,6 +15,8 @@ const MAX_LOSSES = 3
 const MAX_SOLE_LOSSES = 2
 /** After this many losses, a task has its worker to itself. */
 const LOSSES_FOR_ISOLATION = 2
+/** A worker that has been connected for less time may well die for reasons of its own, such as a faulty start. */
+const YOUNG_WORKER_MS = 1000
 /** The suspects that share a batch to a distant worker. A full batch then needs 32 round trips instead of 1,024. */
 const DISTANT_SUSPECTS = 32
 
@@ -77,7 +79,7 @@ export class Scheduler {
 
   /** Greets a new connection. Only a peer that answers the greeting gets tasks. */
   connect(send: Send): Link {
-    const link = new Link(send)
+    const link = new Link(send, this.#now())
     this.#sendBatch(link, [], PROTOCOL_VERSION)
     return link
   }
@@ -191,7 +193,7 @@ export class Scheduler {
       const link = suspect || this.#findNext(this.#waiting) ? this.crew.findFree() : undefined
       if (!link) return
 
-      if (!suspect) this.#sendWaiting(link)
+      if (!suspect || this.#prefersOtherWork(link, suspect)) this.#sendWaiting(link)
       // Workers are often lost together. Without this empty batch, one outage could count three times
       else if (link.survivedLosses < this.#losses) link.exclusive = this.#sendBatch(link, [])
       else if (!needsIsolation(suspect)) this.#sendSuspects(link)
@@ -200,6 +202,12 @@ export class Scheduler {
       else return
       this.crew.update(link)
     }
+  }
+
+  /** Suspects go first, so a series of short-lived workers would otherwise all be lost with the same task. */
+  #prefersOtherWork(link: Link, suspect: Task): boolean {
+    if (!needsIsolation(suspect) || this.#now() - link.connectedAt >= YOUNG_WORKER_MS) return false
+    return this.#findNext(this.#waiting) !== null
   }
 
   /** Batches shrink with the list, so that the last tasks are spread over all workers. */

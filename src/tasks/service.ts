@@ -17,8 +17,11 @@ export class Service implements BatchHost {
   isLeaving = false
   readonly #socket: Socket
   readonly #concurrency: number
-  /** The unfinished batches of the current connection, by id. */
-  readonly #batches = new Map<string, BatchRun>()
+  /**
+   * The unfinished batches of the current connection. A Map would keep allocating in V8's old generation, and
+   * with large frames, each such allocation can start a full garbage collection.
+   */
+  #batches: BatchRun[] = []
   /** Those of them that have not begun. */
   #waiting: BatchRun[] = []
   /** The batches that have begun on any connection, and have not finished. */
@@ -95,13 +98,13 @@ export class Service implements BatchHost {
     if (error) throw this.#createProtocolError(`has refused this worker: ${error.message}`)
 
     if (end) this.#socket.close()
-    else if (cancel !== undefined) this.#batches.get(cancel)?.abort()
+    else if (cancel !== undefined) this.#batches.find((batch) => batch.id === cancel)?.abort()
     else if (id === null) return
     else if (version !== undefined) this.#onGreeting(id)
     else if (order.tasks.length === 0) this.#send({ id, results: [], time: 0 })
     else {
       const batch = new BatchRun(this, id, order)
-      this.#batches.set(id, batch)
+      this.#batches.push(batch)
       this.#waiting.push(batch)
     }
   }
@@ -115,9 +118,9 @@ export class Service implements BatchHost {
 
   /** Aborts the batches of a connection that has ended, because no dispatcher expects their results. */
   #abandon(): void {
-    const batches = [...this.#batches.values()]
+    const batches = this.#batches
     this.#isConnected = false
-    this.#batches.clear()
+    this.#batches = []
     this.#waiting = []
     this.#orphanCount = this.#runningCount
     for (const batch of batches) batch.abort()
@@ -149,7 +152,8 @@ export class Service implements BatchHost {
   }
 
   onReply(batch: BatchRun, reply: Reply<Payload>): void {
-    const isOrphan = this.#batches.get(batch.id) !== batch
+    const index = this.#batches.indexOf(batch)
+    const isOrphan = index < 0
     if (reply.running) {
       if (!isOrphan) this.#send(reply)
       return
@@ -157,7 +161,7 @@ export class Service implements BatchHost {
 
     this.#runningCount--
     if (isOrphan) this.#orphanCount--
-    else this.#batches.delete(batch.id)
+    else this.#batches.splice(index, 1)
     this.#send(isOrphan ? { id: null, results: [] } : reply)
     this.#pauseAfter(reply.time ?? 0)
 

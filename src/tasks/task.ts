@@ -88,7 +88,7 @@ export function createTaskError(task: Task, error: WireError): CzmqError {
   const cause = new Error(error.message ?? '')
   cause.name = error.name ?? 'Error'
   cause.stack = error.stack ?? String(cause)
-  Object.assign(cause, error.code === undefined || error.code === null ? {} : { code: error.code })
+  if (error.code !== undefined && error.code !== null) Object.assign(cause, { code: error.code })
 
   const message = `${task.name} failed in ${describeWorker(task.peer)}: ${cause.message}`
   return new CzmqError('ERR_CZMQ_TASK', message, { cause, ...identify(task) })

@@ -35,15 +35,16 @@ class Refusal {
  * Encodes a value. The frames are the value's own memory. As in JSON, a property that is `undefined` is left out.
  *
  * @param name - What errors call the value.
+ * @param index - For errors, the position of the value in the input of `map`.
  * @throws TypeError `ERR_INVALID_ARG_VALUE`
  */
-export function encode(value: unknown, name: 'task' | 'result'): Payload {
+export function encode(value: unknown, name: 'task' | 'result', index?: number): Payload {
   const frames: Uint8Array[] = []
   let text: string
   try {
     text = JSON.stringify(extractBytes(value ?? null, frames, 0))
   } catch (error) {
-    throw error instanceof Refusal ? createValueError(error, name) : error
+    throw error instanceof Refusal ? createValueError(error, name, index) : error
   }
 
   if (frames.length === 0) return { text, frames: NO_FRAMES, size: text.length }
@@ -116,10 +117,12 @@ function describe(value: unknown): string {
   return `an instance of ${value?.constructor?.name || 'a class'}`
 }
 
-function createValueError({ path, problem }: Refusal, name: string): TypeError {
+function createValueError({ path, problem }: Refusal, name: string, index: number | undefined): TypeError {
   const shown = path.length > MAX_PATH_LENGTH ? `${path.slice(0, MAX_PATH_LENGTH)}…` : path
   const message = `${name}${shown} ${problem}. A ${name} can contain only plain JSON values and Uint8Arrays`
-  return withCode(new TypeError(message), 'ERR_INVALID_ARG_VALUE')
+  if (index === undefined) return withCode(new TypeError(message), 'ERR_INVALID_ARG_VALUE')
+  const error = new TypeError(`Task ${index} cannot be sent: ${message}`)
+  return Object.assign(withCode(error, 'ERR_INVALID_ARG_VALUE'), { index })
 }
 
 /** Returns the JSON of an array of values, and appends their bytes to `frames`. */

@@ -30,6 +30,8 @@ class Crew {
   /** The workers that have started, and have not been sent a signal. */
   readonly ready = new Set<ChildProcess>()
   readonly outcomes: Outcome[] = []
+  /** The number of workers that were killed or frozen. */
+  victims = 0
   readonly #children = new Set<ChildProcess>()
   readonly #supervisors: Promise<void>[]
   #isStopping = false
@@ -56,6 +58,7 @@ class Crew {
       await until(() => this.ready.size > 0 || this.#isStopping)
       const child = [...this.ready][random.below(this.ready.size)]
       const signal = random.pick(...signals)
+      if (signal !== 'SIGTERM') this.victims++
       if (!child || !this.ready.delete(child) || !child.kill(signal) || signal !== 'SIGSTOP') continue
       await sleep(random.pick(200, 2500))
       if (child.kill('SIGCONT')) this.ready.add(child)
@@ -79,8 +82,12 @@ function createItem(random: Random, number: number, hasPoison: boolean): Item {
   }
 }
 
+function errorOf(outcome: TaskOutcome<unknown>): CzmqError | null {
+  return outcome.status === 'rejected' ? (outcome.reason as CzmqError) : null
+}
+
 function checkOutcome({ number, kind, bytes }: Item, outcome: TaskOutcome<unknown>): void {
-  const error = outcome.status === 'rejected' ? (outcome.reason as CzmqError) : null
+  const error = errorOf(outcome)
   if (kind === 'poison') assert.equal(error?.code, 'ERR_CZMQ_WORKER_LOST')
   else if (kind === 'throws') assert.equal(String(error?.cause), `Error: no ${number}`)
   else assert.deepEqual(outcome.status === 'fulfilled' ? outcome.value : error, [3 * number, bytes])
@@ -122,13 +129,16 @@ async function runSeed(random: Random, isGentle: boolean): Promise<void> {
     })
 
   const seen = new Set<number>()
+  let blamed = 0
   for await (const outcome of tasks.map(generate(), { ordered }).settled()) {
     assert.ok(ordered ? outcome.index === seen.size : !seen.has(outcome.index), 'a result is misplaced')
     seen.add(outcome.index)
-    checkOutcome(items[outcome.index] ?? assert.fail(), outcome)
+    if (outcome.index !== POISON && errorOf(outcome)?.code === 'ERR_CZMQ_WORKER_LOST') blamed++
+    else checkOutcome(items[outcome.index] ?? assert.fail(), outcome)
   }
   await disturbing
   assert.equal(seen.size, items.length)
+  assert.ok(2 * blamed <= crew.victims, 'a task is blamed only if two workers were lost with it alone')
 
   if (!isGentle) return
   assert.equal(readFileSync(log, 'latin1').split('\n').length - 1, items.length, 'tasks have run twice')

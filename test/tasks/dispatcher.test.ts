@@ -100,7 +100,7 @@ describePatched('Dispatcher', () => {
     const [item, result, valid] = outcomes.map((each) =>
       each.status === 'rejected' ? each.reason.message : each.value,
     )
-    assert.match(String(item), /^task is an instance of Date/)
+    assert.match(String(item), /^Task 0 cannot be sent: task is an instance of Date/)
     assert.match(String(result), /^Task 1 failed .*: result\.found is an instance of Map/)
     assert.equal(valid, null)
     await assert.rejects(bed.tasks.run(Number.NaN), { code: 'ERR_INVALID_ARG_VALUE' })

@@ -213,6 +213,15 @@ describe('the scheduler of tasks', () => {
     assert.deepEqual([codeOf(poison), innocent.outcome], ['ERR_CZMQ_WORKER_LOST', 1])
   })
 
+  it('gives a task that was lost twice to a new worker only after other work', () => {
+    add(10)
+    for (let count = 0; count < 2; count++) Worker.join().die()
+    const worker = Worker.join()
+    assert.deepEqual(worker.items, [[1]])
+    worker.work(1, { taskMs: 1000 })
+    assert.deepEqual(worker.items, [[0]])
+  })
+
   it('does not blame a task for workers that are lost together', () => {
     const workers = [Worker.join(), Worker.join(), Worker.join(), Worker.join()]
     const [task] = add(1)

@@ -11,24 +11,20 @@ export interface Options {
   excluded: ReadonlySet<string>
   /** The number of worker processes. */
   workers: number
-  /** Milliseconds without a reply after which a worker is considered dead. */
-  patience: number
 }
 
-export const USAGE = `Usage: npm start [-- FOLDER] [--workers N] [--patience SECONDS]
+export const USAGE = `Usage: npm start [-- FOLDER] [--workers N]
 
 Hashes all files of FOLDER (SHA-256) and counts their lines, in N worker processes.
 
-  FOLDER              default: this repository, without installed and built files
-  --workers N         1 to 64; default: one per CPU core
-  --patience SECONDS  how long a worker may be silent before it is killed; default: 10
+  FOLDER       default: this repository, without installed and built files
+  --workers N  1 to 64; default: one per CPU core
 
 Exit code: 0 for success, 1 if a file was unreadable or a worker was lost, 2 for a usage error or a missing folder.`
 
 /** An invalid command line. */
 export class UsageError extends Error {}
 
-/** Each worker costs this process five file descriptors, and many systems allow only a few hundred. */
 const MAX_WORKERS = 64
 const REPOSITORY = resolve(import.meta.dirname, '../..')
 /** Installed and built files are skipped, so that the repository's digest is the same on every machine. */
@@ -43,17 +39,12 @@ export function readCommandLine(args: string[]): Options | 'help' {
   return {
     folder: folder === undefined ? REPOSITORY : resolveFolder(folder),
     excluded: folder === undefined ? GENERATED_FOLDERS : new Set(),
-    workers: parseInteger('--workers', values.workers, MAX_WORKERS) ?? availableParallelism(),
-    patience: (parseInteger('--patience', values.patience, 86_400) ?? 10) * 1000,
+    workers: values.workers === undefined ? availableParallelism() : parseWorkers(values.workers),
   }
 }
 
 function parse(args: string[]) {
-  const options = {
-    workers: { type: 'string' },
-    patience: { type: 'string' },
-    help: { type: 'boolean', short: 'h' },
-  } as const
+  const options = { workers: { type: 'string' }, help: { type: 'boolean', short: 'h' } } as const
   try {
     return parseArgs({ args, options, allowPositionals: true })
   } catch (error) {
@@ -61,28 +52,22 @@ function parse(args: string[]) {
   }
 }
 
-function parseInteger(name: string, text: string | undefined, max: number): number | null {
-  if (text === undefined) return null
+function parseWorkers(text: string): number {
   const value = /^\d+$/.test(text) ? Number(text) : 0
-  if (value >= 1 && value <= max) return value
-  throw new UsageError(`${name} must be a whole number from 1 to ${max}, not ${JSON.stringify(text)}`)
+  if (value >= 1 && value <= MAX_WORKERS) return value
+  throw new UsageError(
+    `--workers must be a whole number from 1 to ${MAX_WORKERS}, not ${JSON.stringify(text)}`,
+  )
 }
 
 function resolveFolder(name: string): string {
-  const folder = resolve(getUserDirectory(), name)
+  // `npm start` always runs in the repository's root
+  const calledIn = process.env.npm_lifecycle_event === 'start' ? process.env.INIT_CWD : undefined
+  const folder = resolve(calledIn ?? '', name)
   try {
     if (statSync(folder).isDirectory()) return folder
   } catch (error) {
     throw new UsageError(`Cannot read the folder: ${error instanceof Error ? error.message : error}`)
   }
   throw new UsageError(`Not a folder: ${folder}`)
-}
-
-/**
- * Returns the user's working directory. `npm start` always runs in the repository's root, so it needs
- * `INIT_CWD`.
- */
-function getUserDirectory(): string {
-  const calledIn = process.env.npm_lifecycle_event === 'start' ? process.env.INIT_CWD : undefined
-  return calledIn ?? process.cwd()
 }

@@ -1,7 +1,8 @@
-import { closeSync, constants, type Dirent, fstatSync, openSync, readdirSync, readSync } from 'node:fs'
-import { sep } from 'node:path'
+// Finds and hashes the files of a folder. Paths are Buffers, because file names need not be valid UTF-8.
 
-/** Finds and reads the files of a folder. Paths are Buffers, because file names need not be valid UTF-8. */
+import { createHash } from 'node:crypto'
+import { closeSync, constants, fstatSync, openSync, readdirSync, readSync } from 'node:fs'
+import { sep } from 'node:path'
 
 /** A file or folder that could not be read. */
 export interface Problem {
@@ -9,104 +10,79 @@ export interface Problem {
   reason: string
 }
 
-/** The result of scanning a folder. */
 export interface ScanResult {
   /** Paths relative to the folder, sorted bytewise so that the order is the same on every system. */
   files: Buffer[]
-  /** The number of special files of each kind, such as symbolic links. */
-  skipped: Map<string, number>
-  /** Folders that could not be read. */
+  /** The number of symbolic links and other special files. */
+  skipped: number
   problems: Problem[]
 }
 
-/**
- * Scans a folder recursively, skipping the excluded names. Symbolic links are not followed, so there are no
- * cycles.
- */
+/** `digest` is SHA-256, and `lines` is what `wc -l` counts. */
+export interface FileDigest {
+  digest: string
+  lines: number
+  bytes: number
+}
+
+export type FileResult = FileDigest | { reason: string }
+
+const buffer = Buffer.allocUnsafe(256 * 1024)
+
+/** Scans a folder recursively, skipping the excluded names. It follows no symbolic links. */
 export function findFiles(folder: string, excluded: ReadonlySet<string>): ScanResult {
-  const found: ScanResult = { files: [], skipped: new Map(), problems: [] }
-  const folders: Buffer[] = [Buffer.alloc(0)]
-  for (let path = folders.pop(); path !== undefined; path = folders.pop()) {
-    for (const entry of readEntries(folder, path, found.problems)) {
-      if (excluded.has(entry.name.toString())) continue
-      const inside = path.length === 0 ? entry.name : Buffer.concat([path, Buffer.from(sep), entry.name])
-      if (entry.isFile()) found.files.push(inside)
-      else if (entry.isDirectory()) folders.push(inside)
-      else increment(found.skipped, describeKind(entry))
+  const found: ScanResult = { files: [], skipped: 0, problems: [] }
+  const folders: Buffer[] = [Buffer.of()]
+  for (const path of folders) {
+    try {
+      for (const entry of readdirSync(joinPath(folder, path), { withFileTypes: true, encoding: 'buffer' })) {
+        if (excluded.has(String(entry.name))) continue
+        const inside = path.length === 0 ? entry.name : joinPath(path, entry.name)
+        if (entry.isFile()) found.files.push(inside)
+        else if (entry.isDirectory()) folders.push(inside)
+        else found.skipped++
+      }
+    } catch (error) {
+      found.problems.push({ path, reason: describeError(error) })
     }
   }
   found.files.sort(Buffer.compare)
   return found
 }
 
-function readEntries(folder: string, path: Buffer, problems: Problem[]): Dirent<Buffer>[] {
+export function hashFile(folder: string, path: Buffer): FileResult {
   try {
-    return readdirSync(toAbsolutePath(folder, path), { withFileTypes: true, encoding: 'buffer' })
+    // The file may have been replaced by a link, or by a FIFO that would block
+    const { O_RDONLY, O_NONBLOCK, O_NOFOLLOW } = constants
+    using file = new DisposableStack()
+    const descriptor = file.adopt(
+      openSync(joinPath(folder, path), O_RDONLY | O_NONBLOCK | O_NOFOLLOW),
+      closeSync,
+    )
+    return fstatSync(descriptor).isFile() ? hashContent(descriptor) : { reason: 'it is no longer a file' }
   } catch (error) {
-    problems.push({ path, reason: describeError(error) })
-    return []
+    return { reason: describeError(error) }
   }
 }
 
-function describeKind(entry: Dirent<Buffer>): string {
-  if (entry.isSymbolicLink()) return 'symbolic links'
-  if (entry.isFIFO()) return 'FIFOs'
-  return entry.isSocket() ? 'sockets' : 'devices'
-}
-
-function increment(counts: Map<string, number>, key: string): void {
-  counts.set(key, (counts.get(key) ?? 0) + 1)
-}
-
-function toAbsolutePath(folder: string, path: Buffer): Buffer {
-  return Buffer.concat([Buffer.from(folder + sep), path])
-}
-
-/** Returns the message of a file system error without the path, which may not be printable. */
-export function describeError(error: unknown): string {
-  if (!(error instanceof Error)) return String(error)
-  return error.message.replace(/, \w+( '.*)?$/s, '')
-}
-
-/** A part of a file. */
-export interface FilePart {
-  content: Buffer
-  last: boolean
-}
-
-/** Yields the parts of a file, reusing `buffer` for each. The last part is shorter than the buffer. */
-export function* readParts(folder: string, path: Buffer, buffer: Buffer): Generator<FilePart> {
-  const descriptor = openFile(toAbsolutePath(folder, path))
-  try {
-    for (let last = false; !last;) {
-      const content = fill(buffer, descriptor)
-      last = content.length < buffer.length
-      yield { content, last }
-    }
-  } finally {
-    closeSync(descriptor)
+function hashContent(descriptor: number): FileDigest {
+  const hash = createHash('sha256')
+  let lines = 0
+  let bytes = 0
+  for (let size = readSync(descriptor, buffer); size > 0; size = readSync(descriptor, buffer)) {
+    const part = buffer.subarray(0, size)
+    hash.update(part)
+    bytes += size
+    for (let at = part.indexOf(0x0a); at !== -1; at = part.indexOf(0x0a, at + 1)) lines++
   }
+  return { digest: hash.digest('hex'), lines, bytes }
 }
 
-/**
- * Opens a regular file. Throws, without blocking or following a link, if it has been replaced by something
- * else.
- */
-function openFile(path: Buffer): number {
-  const { O_RDONLY, O_NONBLOCK, O_NOFOLLOW } = constants
-  const descriptor = openSync(path, O_RDONLY | O_NONBLOCK | O_NOFOLLOW)
-  if (fstatSync(descriptor).isFile()) return descriptor
-  closeSync(descriptor)
-  throw new Error('it is no longer a file')
+function joinPath(folder: string | Buffer, name: Buffer): Buffer {
+  return Buffer.concat([Buffer.from(folder), Buffer.from(sep), name])
 }
 
-/** Reads until the buffer is full or the file ends, and returns the filled part. */
-function fill(buffer: Buffer, descriptor: number): Buffer {
-  let size = 0
-  while (size < buffer.length) {
-    const more = readSync(descriptor, buffer, size, buffer.length - size, null)
-    if (more === 0) break
-    size += more
-  }
-  return buffer.subarray(0, size)
+/** Leaves out the path, which may not be printable. */
+function describeError(error: unknown): string {
+  return (error as Error).message.replace(/, \w+( '.*)?$/s, '')
 }

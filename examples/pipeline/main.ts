@@ -1,75 +1,49 @@
-/**
- * Hashes the files of a folder and counts their lines, in several processes.
- *
- *   npm start [-- FOLDER] [--workers N] [--patience SECONDS]
- *
- * The ventilator (this process) pushes the files to the workers, part by part; each worker hashes them and
- * pushes its results to the sink (also this process), which shows the progress and prints a table.
- *
- *                  PUSH ──── files ────▶ PULL  worker 1  PUSH ──┐
- *     ventilator   PUSH ──── files ────▶ PULL  worker 2  PUSH ──┼─ answers ─▶ PULL  sink
- *                  PUSH ──── files ────▶ PULL  worker 3  PUSH ──┘
- *
- * This process uses the asynchronous sockets, because it also waits for signals and for workers to exit. The
- * workers only wait for files, so they use the blocking namespaces, as a C program would.
- *
- * Read pipeline.ts next, then ventilator.ts, crew.ts, worker.ts and sink.ts.
- */
-import { constants } from 'node:os'
+// Hashes the files of a folder and counts their lines, in several processes. pipeline.ts and worker.ts have the sockets.
+
+import { library } from 'czmq'
 import { type Options, readCommandLine, USAGE, UsageError } from './command-line.ts'
 import { findFiles } from './files.ts'
-import { runPipeline } from './pipeline.ts'
+import { hashInWorkers, LostWorker } from './pipeline.ts'
 import { Progress } from './progress.ts'
-import { formatReport, listProblems } from './report.ts'
+import { formatProblem, formatReport } from './report.ts'
 
-/** All files were hashed, and no worker was lost. */
-const EXIT_SUCCESS = 0
-/** The table was printed, but a file could not be read or a worker was lost. */
-const EXIT_FAILURE = 1
-/** The command line is invalid, or the folder does not exist. */
-const EXIT_USAGE = 2
-
-/** The last line of `npm start`. */
-const FIRST_RUN_MESSAGE =
-  '\nczmq works: the files were hashed in other processes, through PUSH and PULL sockets. Next, read docs/guide/getting-started.md'
-
-process.exitCode = await main(process.argv.slice(2))
-
-async function main(args: string[]): Promise<number> {
-  try {
-    const options = readCommandLine(args)
-    if (options !== 'help') return await run(options)
-    console.log(USAGE)
-    return EXIT_SUCCESS
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error
-    console.error(error.message)
-    return EXIT_USAGE
-  }
+try {
+  const options = readCommandLine(process.argv.slice(2))
+  if (options === 'help') console.log(USAGE)
+  else if (library.patched) await run(options)
+  else await runSmallerExample()
+} catch (error) {
+  if (!(error instanceof UsageError || error instanceof LostWorker)) throw error
+  console.error(error.message)
+  process.exitCode = error instanceof UsageError ? 2 : 1
 }
 
-async function run(options: Options): Promise<number> {
+async function run(options: Options): Promise<void> {
   const found = findFiles(options.folder, options.excluded)
   const progress = new Progress(process.stdout, found.files.length)
-  exitOnSignals(progress)
+  const start = performance.now()
   progress.begin(options)
-  const outcome = await runPipeline(options, found.files, progress)
-  progress.end()
-  const problems = listProblems(found, outcome)
-  for (const problem of problems) console.error(problem)
-  console.log(formatReport(found, outcome))
-  if (problems.length > 0) return EXIT_FAILURE
-  if (process.env.npm_lifecycle_event === 'start' && found.files.length > 0) console.log(FIRST_RUN_MESSAGE)
-  return EXIT_SUCCESS
+  const results = await hashInWorkers(options, found.files, progress).finally(() => progress.end())
+
+  const problems = [...found.problems]
+  for (const [index, path] of found.files.entries()) {
+    const result = results[index]
+    if (result && 'reason' in result) problems.push({ path, reason: result.reason })
+  }
+  for (const problem of problems) console.error(formatProblem(problem))
+  console.log(formatReport(found, results, (performance.now() - start) / 1000))
+
+  if (problems.length > 0) process.exitCode = 1
+  else if (process.env.npm_lifecycle_event === 'start')
+    console.log(
+      '\nczmq works: the files were hashed in other processes, through PUSH and PULL sockets. Next, read docs/guide/getting-started.md',
+    )
 }
 
-/** Exits on a signal, which also kills the workers. */
-function exitOnSignals(progress: Progress): void {
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
-    process.on(signal, () => {
-      progress.end()
-      console.error(`Ended by ${signal} before all files were hashed`)
-      process.exit(128 + constants.signals[signal])
-    })
-  }
+async function runSmallerExample(): Promise<void> {
+  console.log(
+    "This pipeline needs czmq's own libzmq, because a system's cannot tell a sender's end from its crash.",
+  )
+  console.log('examples/push-pull/socket.ts runs instead:')
+  await import('../push-pull/socket.ts')
 }

@@ -1,72 +1,62 @@
-import { startWorkers, type Worker } from './crew.ts'
-import type { Problem } from './files.ts'
-import type { Result } from './messages.ts'
-import { Patience } from './patience.ts'
-import { Sink } from './sink.ts'
-import { Ventilator } from './ventilator.ts'
+// The first and the last stage: pushes paths to the workers, and pulls their results.
 
-/** The options of a run. */
-export interface PipelineOptions {
-  folder: string
-  workers: number
-  /** Milliseconds without any reply after which the workers with outstanding replies are considered dead. */
-  patience: number
+import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { join } from 'node:path'
+import { CzmqError, Pull, Push } from 'czmq'
+import type { FileResult } from './files.ts'
+
+/** A worker's message. */
+export type Result = FileResult & { index: number; worker: number }
+
+export class LostWorker extends Error {
+  override message = 'A worker has failed or was killed, so not all files were hashed'
 }
 
-/** The outcome of a run. */
-export interface Outcome {
-  /** The results by file index, with a hole for each file that has none. */
-  results: Result[]
-  problems: Problem[]
-  workers: Worker[]
-  /** The number of files left unhashed because all workers were lost. */
-  unfinished: number
-  /** The time from the first message to the last. */
-  seconds: number
-}
+/** Resolves to a result for each path, in their order. */
+export async function hashInWorkers(
+  { folder, workers: count }: { folder: string; workers: number },
+  paths: Buffer[],
+  progress: { show: (finished: number) => void },
+): Promise<Result[]> {
+  // `end` delivers the paths. After a failure, exit need not wait for them
+  using tasks = new Push({ linger: 0 })
+  using replies = new Pull({ senders: count })
+  const args = [folder, await tasks.bind('tcp://127.0.0.1:*'), await replies.bind('tcp://127.0.0.1:*')]
+  const workers = Array.from({ length: count }, (_, index) => startWorker(index + 1, args))
+  const results: Result[] = []
 
-/** Receives progress updates. */
-export interface ProgressObserver {
-  show(finished: number): void
-}
+  async function distribute(): Promise<void> {
+    // Otherwise, the first worker would get all paths
+    await tasks.waitForPeers(count)
+    for (const [index, path] of paths.entries()) await tasks.send([index, path])
+    await tasks.end()
+  }
 
-/**
- * Hashes files in worker processes. It always terminates, and finishes the work unless all workers are lost.
- */
-export async function runPipeline(
-  work: PipelineOptions,
-  files: Buffer[],
-  observer: ProgressObserver,
-): Promise<Outcome> {
-  const sink = new Sink()
-  const ventilator = new Ventilator(work.folder, files)
-  const workers = await startWorkers(files.length === 0 ? 0 : work.workers, await sink.bind())
-  const patience = new Patience(workers, work.patience)
-  const collected = sink.collect(workers, () => {
-    patience.renew()
-    observer.show(sink.finished)
-  })
-  const seconds = await runWorkers(ventilator, workers)
-  patience.end()
-  sink.close()
-  await collected
-  return {
-    results: sink.results,
-    problems: ventilator.problems,
-    workers,
-    unfinished: files.length - sink.finished - ventilator.problems.length,
-    seconds,
+  async function collect(): Promise<void> {
+    let finished = 0
+    for await (const { value } of replies.json<Result>()) {
+      results[value.index] = value
+      progress.show(++finished)
+    }
+  }
+
+  try {
+    await Promise.all([distribute(), collect(), ...workers.map(awaitSuccess)])
+    return results
+  } catch (error) {
+    for (const worker of workers) worker.kill('SIGKILL')
+    throw error instanceof CzmqError && error.code === 'ECONNRESET' ? new LostWorker() : error
   }
 }
 
-/** Distributes the files and stops the workers. Returns the seconds from the first message to the last. */
-async function runWorkers(ventilator: Ventilator, workers: Worker[]): Promise<number> {
-  // Wait until each worker is ready or lost, or the first to start would do all the work
-  await Promise.allSettled(workers.map(async (worker) => worker.whenIdle()))
-  const start = performance.now()
-  await ventilator.distribute(workers)
-  const seconds = (performance.now() - start) / 1000
-  const alive = workers.filter(({ lossReason }) => lossReason === null)
-  await Promise.all(alive.map(async (worker) => worker.stop()))
-  return seconds
+function startWorker(number: number, args: string[]): ChildProcess {
+  const program = join(import.meta.dirname, 'worker.ts')
+  return spawn(process.execPath, [program, String(number), ...args], { stdio: 'inherit' })
+}
+
+/** The sockets cannot notice a worker that fails before it has connected. */
+async function awaitSuccess(worker: ChildProcess): Promise<void> {
+  const [code] = await once(worker, 'exit')
+  if (code !== 0) throw new LostWorker()
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { computeTotals, makeFolder, manyFiles, removeFolders } from './folders.ts'
-import { type Outcome, readCell, readWorkerRows, runPipeline } from './pipeline-process.ts'
+import { type Outcome, readCell, runPipeline } from './pipeline-process.ts'
 
 const PART_BYTES = 256 * 1024
 
@@ -44,13 +44,6 @@ describe('the command line of the pipeline example', () => {
       )
     })
   }
-
-  it('refuses an invalid --patience', async () => {
-    assertRefused(
-      await runPipeline(['--patience=-1']),
-      /^--patience must be a whole number from 1 to 86400, not "-1"\n$/,
-    )
-  })
 
   it('prints its usage with --help', async () => {
     const { stdout, code } = await runPipeline(['--help'])
@@ -112,96 +105,33 @@ describe('the pipeline example, when a file cannot be read,', () => {
   it('escapes control characters in file names', async () => {
     const folder = makeFolder({ '\x1b[2J\nbad': 'x' })
     const { stderr } = await runPipeline([folder], { sabotage: { file: 'bad', fate: 'vanish' } })
-    assert.equal(stderr, 'Cannot read "\\u001b[2J\\nbad": ENOENT: no such file or directory\n')
+    assert.equal(stderr, 'Cannot read %1B[2J%0Abad: ENOENT: no such file or directory\n')
   })
 })
 
 describe('the pipeline example, when a process fails,', () => {
   afterEach(removeFolders)
 
-  const files = { ...manyFiles(60), large: Buffer.alloc(30 * PART_BYTES, 'x\n') }
+  const LOST = 'A worker has failed or was killed, so not all files were hashed\n'
 
-  async function run(sabotage: Record<string, unknown>, args: string[] = []): Promise<Outcome> {
-    return runPipeline([makeFolder(files), '--workers=3', ...args], { sabotage })
+  async function run(sabotage: Record<string, unknown>): Promise<Outcome> {
+    return runPipeline([makeFolder(manyFiles(60)), '--workers=3'], { sabotage })
   }
 
-  function assertFinished(outcome: Outcome, loss: RegExp): void {
-    const [losses = '', rest] = outcome.stderr.split(/^(?=The other workers)/m)
-    assert.match(losses, loss)
-    assert.equal(rest, 'The other workers have finished their files\n')
-    const { digest, bytes, lines } = computeTotals(files)
-    assert.equal(readCell(outcome, 'files'), '61')
-    assert.equal(readCell(outcome, 'bytes'), bytes)
-    assert.equal(readCell(outcome, 'lines'), lines)
-    assert.equal(readCell(outcome, 'digest'), digest)
-    assert.equal(
-      readWorkerRows(outcome).reduce((sum, { files }) => sum + files, 0),
-      61,
-    )
-    assert.equal(outcome.code, 1)
-  }
-
-  it('reassigns the files of a killed worker', async () => {
-    const outcome = await run({ processes: [2], at: 5, signal: 'SIGKILL' })
-    assertFinished(outcome, /^Worker 2 \(process \d+\) was ended by SIGKILL\n$/)
-    assert.deepEqual(
-      readWorkerRows(outcome).map(({ note }) => note),
-      ['', 'lost', ''],
-    )
-  })
-
-  it('finishes with one worker after the other two are killed', async () => {
-    const loss =
-      /^Worker 1 \(process \d+\) was ended by SIGKILL\nWorker 3 \(process \d+\) was ended by SIGKILL\n$/
-    assertFinished(await run({ processes: [1, 3], at: 3, signal: 'SIGKILL' }), loss)
-  })
-
-  it('finishes if a worker fails to start', async () => {
-    const outcome = await run({ processes: [1], at: 0 })
-    assertFinished(outcome, /^Worker 1 \(process \d+\) ended with exit code 3\n$/)
-    assert.equal(readWorkerRows(outcome)[0]?.files, 0)
-  })
-
-  it('times out a worker that hangs', async () => {
-    const outcome = await run({ processes: [3], at: 4, signal: 'SIGSTOP', untimedStart: true }, [
-      '--patience=3',
-    ])
-    assertFinished(outcome, /^Worker 3 \(process \d+\) did not answer for 3 s and was ended\n$/)
-  })
-
-  it('reports that all workers are lost', async () => {
-    const outcome = await run({ processes: [1, 2, 3], at: 3, signal: 'SIGKILL' })
-    assert.match(outcome.stderr, /\nAll workers were lost: \d+ of 61 files were not hashed\n$/)
-    assert.equal(readCell(outcome, 'digest'), 'incomplete')
-    assert.equal(outcome.code, 1)
-  })
-
-  for (const [signal, code] of [
-    ['SIGINT', 130],
-    ['SIGTERM', 143],
-    ['SIGHUP', 129],
-  ] as const) {
-    it(`exits with all its workers on ${signal}`, async () => {
-      const outcome = await run({ processes: [0], at: 5, signal })
-      assert.equal(outcome.stderr, `Ended by ${signal} before all files were hashed\n`)
-      assert.doesNotMatch(outcome.stdout, /digest/)
-      assert.equal(outcome.code, code)
+  for (const [title, sabotage] of Object.entries({
+    'a worker is killed': { processes: [2], at: 5, signal: 'SIGKILL' },
+    'a worker is killed at its last file': { processes: [2], at: 20, signal: 'SIGKILL' },
+    'all workers are killed': { processes: [1, 2, 3], at: 3, signal: 'SIGKILL' },
+    'a worker fails to start': { processes: [1], at: 0 },
+  }))
+    it(`fails without a result if ${title}`, async () => {
+      const outcome = await run(sabotage)
+      assert.deepEqual([outcome.code, outcome.stderr, readCell(outcome, 'digest')], [1, LOST, undefined])
     })
-  }
 
-  it('exits on SIGINT even if a worker hangs', async () => {
-    const outcome = await runPipeline([makeFolder(files), '--workers=2'], {
-      sabotage: { processes: [1], at: 3, signal: 'SIGSTOP', tell: true },
-      onError: (stderr, child) => {
-        if (stderr === 'process 1 begins file 3\n') child.kill('SIGINT')
-      },
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGKILL'])
+    it(`leaves no worker behind when the main program gets ${signal}`, async () => {
+      const outcome = await run({ parentOf: 1, at: 5, signal })
+      assert.deepEqual([outcome.signal, outcome.stderr, readCell(outcome, 'digest')], [signal, '', undefined])
     })
-    assert.equal(outcome.code, 130)
-  })
-
-  it('leaves no worker behind when the main program is killed', async () => {
-    const outcome = await run({ processes: [0], at: 5, signal: 'SIGKILL' })
-    assert.equal(outcome.signal, 'SIGKILL')
-    assert.equal(outcome.stderr, '')
-  })
 })

@@ -31,8 +31,7 @@ export function exampleFile(name: string): string {
 
 /** Runs the pipeline until it and its workers, which share its stderr, have exited. Fails at the deadline. */
 export async function runPipeline(args: string[], options: RunOptions = {}): Promise<Outcome> {
-  // A later --patience overrides this one
-  return runExample('pipeline/main.ts', ['--patience=600', ...args], options)
+  return runExample('pipeline/main.ts', args, options)
 }
 
 /** Runs an example to completion. */
@@ -74,22 +73,12 @@ function environment({ env, sabotage }: RunOptions): NodeJS.ProcessEnv {
   return { ...own, ...saboteur, ...env }
 }
 
-/** Returns the value with this name from the first part of the table. */
+/** Returns the value with this name from the table. */
 export function readCell({ stdout }: Outcome, name: string): string | undefined {
   return new RegExp(`^${name} +(.*)$`, 'm').exec(stdout)?.[1]
 }
 
-/** The rows of the second part of the table: worker, process, files, bytes, share. */
-export function readWorkerRows({
-  stdout,
-}: Outcome): { worker: number; files: number; bytes: number; share: number; note: string }[] {
-  return [...stdout.matchAll(/^ +(\d+) +\d+ +(\d+) +(\d+) +([\d.]+ %|-) *(\w*)$/gm)].map(
-    ([, worker, files, bytes, share = '', note = '']) => ({
-      worker: Number(worker),
-      files: Number(files),
-      bytes: Number(bytes),
-      share: Number.parseFloat(share),
-      note,
-    }),
-  )
+/** Returns the number of files that each worker has hashed. */
+export function readShares({ stdout }: Outcome): number[] {
+  return [...stdout.matchAll(/^worker \d+ +(\d+)$/gm)].map(([, files]) => Number(files))
 }

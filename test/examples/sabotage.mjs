@@ -1,26 +1,23 @@
 // Preloaded into the pipeline's processes to inject a fault at a fixed point, so that it is reproducible. The
 // variable `SABOTAGE` describes the fault as JSON.
 
-import crypto from 'node:crypto'
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 
 /**
  * @typedef {object} Sabotage
- * @property {number[]} [processes] the affected processes: worker numbers, or 0 for the main program
+ * @property {number[]} [processes] the numbers of the affected workers
+ * @property {number} [parentOf] the number of the worker that sends the signal to the main program instead
  * @property {number} [at] the number of the file at which the fault occurs; 0 is at startup
  * @property {NodeJS.Signals} [signal] the signal that they receive; without one, they exit with code 3
- * @property {boolean} [tell] whether they announce the fault on stderr first
  * @property {string} [file] the end of the name of the file or folder to damage
  * @property {'vanish' | 'fifo' | 'forbid' | 'break'} [fate] the damage, applied just before it is read
- * @property {boolean} [untimedStart] whether the workers' timeout starts only with the first file
  * @property {boolean} [memory] whether every process prints its peak memory in KiB at exit
  */
 
 /** @type {Sabotage} */
 const sabotage = JSON.parse(process.env.SABOTAGE ?? '{}')
 const { openSync, readdirSync, readSync } = fs
-const { createHash } = crypto
 const [, program = '', number] = process.argv
 const self = program.endsWith('worker.ts') ? Number(number) : 0
 let startedFileCount = 0
@@ -29,31 +26,20 @@ let reads = 0
 
 if (sabotage.processes?.includes(self) && sabotage.at === 0) injectFault()
 if (sabotage.memory) process.once('exit', printMemory)
-if (sabotage.untimedStart && self === 0) holdIntervals()
 fs.openSync = openFile
 fs.readSync = /** @type {typeof fs.readSync} */ (readFile)
 fs.readdirSync = /** @type {typeof fs.readdirSync} */ (readFolder)
-crypto.createHash = (algorithm, options) => {
-  if (self > 0) begin()
-  return createHash(algorithm, options)
-}
 syncBuiltinESMExports()
 
 function begin() {
-  if (++startedFileCount === sabotage.at && sabotage.processes?.includes(self)) injectFault()
+  if (++startedFileCount !== sabotage.at) return
+  if (sabotage.processes?.includes(self)) injectFault()
+  if (sabotage.parentOf === self) process.kill(process.ppid, sabotage.signal)
 }
 
 function injectFault() {
-  if (sabotage.tell) fs.writeSync(2, `process ${self} begins file ${startedFileCount}\n`)
   if (sabotage.signal === undefined) process.exit(3)
   process.kill(process.pid, sabotage.signal)
-}
-
-function holdIntervals() {
-  const { setInterval } = globalThis
-  /** @type {(tick: () => void, milliseconds: number) => NodeJS.Timeout} */
-  const held = (tick, milliseconds) => setInterval(() => startedFileCount > 0 && tick(), milliseconds)
-  Object.assign(globalThis, { setInterval: held })
 }
 
 function printMemory() {
@@ -94,7 +80,7 @@ function spoil(path) {
 
 /**
  * @param {number} descriptor
- * @param {[Buffer, number, number, null]} rest
+ * @param {[Buffer]} rest
  */
 function readFile(descriptor, ...rest) {
   const isMeant = descriptor === spoiled && sabotage.fate === 'break'

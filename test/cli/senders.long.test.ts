@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict'
+import { describePatched } from '../helpers/patched.ts'
+import { czmq, killRunningCommands, runCommand } from './command.ts'
+
+describePatched('czmq pull --senders', () => {
+  afterEach(killRunningCommands)
+
+  it('exits after that many senders, even if one has no input', async () => {
+    const pull = czmq('pull', 'tcp://127.0.0.1:*', '--senders', '2')
+    const address = await pull.endpoint()
+    for (const input of ['', 'one\ntwo\n'])
+      assert.equal((await czmq('push', address).input(input).ended()).code, 0)
+    const { code, stdout } = await pull.ended()
+    assert.deepEqual([code, stdout], [0, 'one\ntwo\n'])
+  })
+
+  it('prints what has arrived, and fails, if czmq push fails', async () => {
+    const pull = czmq('pull', 'tcp://127.0.0.1:*', '--senders', '1')
+    const push = await czmq('push', await pull.endpoint(), '--hex')
+      .input('6f6b\nnot hex\n')
+      .ended()
+    assert.equal(push.code, 1)
+    const { code, stdout, stderr } = await pull.ended()
+    assert.deepEqual([code, stdout], [1, 'ok\n'])
+    assert.match(stderr, /\nczmq: a sender has left before its end, so messages may be missing\n$/)
+  })
+
+  it('is ended by a signal, and reports no failure', async () => {
+    const pull = czmq('pull', 'tcp://127.0.0.1:*', '--senders', '1')
+    await pull.endpoint()
+    pull.child.kill('SIGTERM')
+    const { signal, stderr } = await pull.ended()
+    assert.equal(signal, 'SIGTERM')
+    assert.doesNotMatch(stderr, /ECONNABORTED/)
+  })
+
+  it('is refused with --count, with 0, and for another type', async () => {
+    for (const args of [
+      ['pull', '--senders=1', '--count=1'],
+      ['pull', '--senders=0'],
+      ['recv', '--senders=1', '--type=pair'],
+    ]) {
+      const { code, stderr } = await runCommand(...args, '@tcp://127.0.0.1:*')
+      assert.deepEqual([code, /--senders/.test(stderr)], [2, true], stderr)
+    }
+  })
+})

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { Dispatcher } from '../../src/index.ts'
+import { Forwarder } from '../helpers/forwarder.ts'
 import { describePatched } from '../helpers/patched.ts'
 import { collectWarnings } from '../helpers/warnings.ts'
-import { Bed, echo, range } from './bed.ts'
+import { Bed, echo, RawWorker, range } from './bed.ts'
 
 /** Invalid replies to a batch of one task, and the problem that each refusal names. */
 const INVALID_REPLIES: [text: string, problem: RegExp][] = [
@@ -85,6 +86,31 @@ describePatched('a Dispatcher with bad peers', () => {
     await results[1]
     await honest.socket.sendJson({ id, results: ['honest'] })
     assert.deepEqual(await Promise.all(results), ['honest', 'own'])
+  })
+
+  it('ends its workers although a message was lost with another', async () => {
+    await using bed = new Bed<Buffer, number>()
+    const [link, lost] = [new Forwarder(bed.address), new RawWorker()]
+    try {
+      const first = bed.tasks.run(Buffer.of(1))
+      lost.socket.connect(await link.start())
+      await lost.join()
+      const [head] = await lost.socket.receive()
+      const { id } = JSON.parse(String(head)) as { id: string }
+      // It is sent as soon as the first task has its result, and is too large for the system's buffers
+      const large = bed.tasks.run(Buffer.alloc(2 ** 24))
+      await lost.socket.sendJson({ id, results: [1] })
+      await first
+      link.cut()
+
+      const workers = range(3).map(() => bed.serve(({ length }) => length).serving)
+      assert.equal(await large, 2 ** 24)
+      await bed.tasks.waitForPeers(3)
+      await Promise.all([bed.tasks.end(), ...workers])
+    } finally {
+      lost.socket.close()
+      link.close()
+    }
   })
 
   it('fails only the task whose result exceeds maxMessageSize', async () => {

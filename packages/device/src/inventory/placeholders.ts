@@ -9,16 +9,13 @@ const PLACEHOLDER =
   /^(tb[acd]|todo|none|null|nil|nan|unknown|unassigned|pending|dynamic|dhcp|#?n\/a|xxx+|x(\.x){3}|(\p{L}\.){2,}|[-–—?_.*\s]+)$/iu
 /** Matches further values that are not addresses, but may be meant as a host in another field. */
 const NO_IP_ADDRESS = /^(dhcp|na|auto|static|0|0\.0\.0\.0(\/\d+)?)$/i
-/** Matches a remark in any language, because it has nothing of an address, a domain or a URL. */
-const REMARK = /^(?!localhost$)[^\d.:@]+$/i
-const TABLE_FILE = /\.(csv|tsv|txt)$/i
 
 /**
  * Checks the value from which a device's host is taken. A word that is also the device's name is accepted.
  *
  * @throws InvalidInventory if the value is a placeholder
  */
-export function checkAddress(written: string, fields: Fields, file: string): void {
+export function checkAddress(written: string, fields: Fields): void {
   const column = fields.findName('url') ?? fields.findName('host')
   const nameColumn = fields.findName('name') ?? fields.findName('label')
   const name = nameColumn === undefined ? undefined : fields.getByName(nameColumn)
@@ -26,11 +23,8 @@ export function checkAddress(written: string, fields: Fields, file: string): voi
   if (column === undefined || isName) return
 
   const isIpColumn = column === 'ip' || isAddressName(column)
-  // netmiko's `ip` often holds a host name
-  const mayBeRemark = isIpColumn && name !== undefined && (column !== 'ip' || TABLE_FILE.test(file))
   if (isPlaceholder(written) || (isIpColumn && NO_IP_ADDRESS.test(written)))
     throw notAnAddressError(written, column)
-  if (mayBeRemark && REMARK.test(written)) throw notAnAddressError(written, column)
 }
 
 /** Throws `InvalidInventory` if the field `jump` is a placeholder. */

@@ -14,8 +14,8 @@ describe('a placeholder for an address', () => {
         match(await readCell(column, word), /hosts\.csv:3: .* is not an address/, word)
     })
 
-  it('is any word in a column of IP addresses, unless it names the device', async () => {
-    for (const word of ['dhcp', 'unbekannt', 'à définir', '未定', '0.0.0.0']) {
+  it('includes further words in a column of IP addresses, unless they name the device', async () => {
+    for (const word of ['dhcp', 'static', 'auto', '0.0.0.0']) {
       const entries = await read({ 'hosts.csv': `Hostname,Management IP\na,192.0.2.1\nb,${word}\n` })
       match(entries.b?.error?.message ?? '', /in management_ip is not an address/, word)
     }
@@ -23,11 +23,20 @@ describe('a placeholder for an address', () => {
   })
 
   it('is not a host that is written as the error advises, or in another usual way', async () => {
-    const [, advised = ''] = /write (\S+)$/.exec(await readCell('IP Address', 'nas')) ?? []
-    equal(await readCell('IP Address', advised), 'ssh://nas')
-    for (const host of ['dhcp.example.org', 'sw1', 'localhost', 'ada@nas'])
+    const [, advised = ''] = /write (\S+)$/.exec(await readCell('IP Address', 'dhcp')) ?? []
+    equal(await readCell('IP Address', advised), 'ssh://dhcp')
+    for (const host of ['dhcp.example.org', 'sw1', 'localhost', 'ada@nas', 'nas', 'core-switch'])
       equal(await readCell('IP Address', host), `ssh://${host}`)
     for (const host of ['dhcp', 'nas', '0.0.0.0']) equal(await readCell('Host', host), `ssh://${host}`)
+  })
+
+  it('is an error in any language if it cannot be a host', async () => {
+    for (const remark of ['à définir', '未定', 'not assigned'])
+      match(
+        await readCell('IP Address', remark),
+        /hosts\.csv:3: The host is not a name or an address/,
+        remark,
+      )
   })
 
   it("is not a host name in netmiko's ip", async () => {

@@ -50,12 +50,12 @@ describe('sessions that were recorded to one file', () => {
     await checkReplay(file)
   })
 
-  it('are split, whatever their last lines and the time between them', () => {
+  it('are split, whatever their last lines and the time between them', async () => {
     const session = fc.record({
       gap: fc.integer({ min: 2000, max: 1e9 }),
       last: fc.constantFrom('r1>', 'r1(config)# ', 'partial output', '====', '\x1b[K'),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(session, { minLength: 2, maxLength: 4 }), (sessions) => {
         let start = START
         const texts = sessions.map(({ gap, last }) => {

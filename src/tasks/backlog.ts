@@ -13,8 +13,8 @@ const TASK_BYTES = 256
 
 /** The tasks of a `map` that its reader has not seen yet. It puts them in order, and limits their memory. */
 export class Backlog {
-  /** The tasks without an outcome, oldest first. */
-  readonly open = new Set<Task>()
+  /** The tasks without an outcome, each at its `position`. A Set took a quarter of the dispatcher's time for tiny tasks. */
+  readonly #open: Task[] = []
   readonly #isOrdered: boolean
   /** The tasks in the order in which they are read. In an unordered map, a task enters when it settles. */
   readonly #queue = new Queue<Task>()
@@ -24,6 +24,15 @@ export class Backlog {
 
   constructor({ ordered }: { ordered: boolean }) {
     this.#isOrdered = ordered
+  }
+
+  get openCount(): number {
+    return this.#open.length
+  }
+
+  /** Returns the tasks without an outcome, oldest first. */
+  listOpen(): Task[] {
+    return this.#open.toSorted((one, other) => Number(one.index) - Number(other.index))
   }
 
   /** Whether the next task can be read. */
@@ -43,8 +52,8 @@ export class Backlog {
   /** Whether workers with these sums could use a further task. */
   hasRoom({ slots, capacity }: { slots: number; capacity: number }): boolean {
     const most = Math.min(BATCHES_PER_SLOT * capacity, BATCHES_PER_SLOT * slots + MAX_BATCHED_TASKS)
-    if (this.isFull || this.open.size > most) return false
-    return this.open.size <= slots || this.#openBytes <= BATCHES_PER_SLOT * slots * MAX_BATCH_BYTES
+    if (this.isFull || this.openCount > most) return false
+    return this.openCount <= slots || this.#openBytes <= BATCHES_PER_SLOT * slots * MAX_BATCH_BYTES
   }
 
   /** Small tasks can have large results, so even a task that was taken may have to wait, unless it is read next. */
@@ -53,14 +62,19 @@ export class Backlog {
   }
 
   add(task: Task): void {
-    this.open.add(task)
+    task.position = this.#open.push(task) - 1
     this.#openBytes += task.itemBytes
     if (this.#isOrdered) this.#queue.push(task)
     if (!task.isOpen) this.onSettled(task)
   }
 
   onSettled(task: Task): void {
-    this.open.delete(task)
+    const last = this.#open.pop() as Task
+    if (last !== task) {
+      last.position = task.position
+      this.#open[last.position] = last
+    }
+
     this.#openBytes -= task.itemBytes
     this.#unreadCount++
     this.#unreadBytes += TASK_BYTES + task.resultBytes

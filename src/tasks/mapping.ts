@@ -81,7 +81,7 @@ export class Mapping implements Feeder, ItemSink, TaskOwner {
 
   /** Whether all items have their outcome. */
   get #isComplete(): boolean {
-    return this.#input.hasEnded && this.#backlog.open.size === 0
+    return this.#input.hasEnded && this.#backlog.openCount === 0
   }
 
   #next(): Promise<Step> {
@@ -144,7 +144,7 @@ export class Mapping implements Feeder, ItemSink, TaskOwner {
     if (timeout < 0 || this.#timer) return
     const timer = this.#hub.startTimer(timeout, () => {
       if (this.#timer !== timer) return
-      const [oldest] = this.#backlog.open
+      const [oldest] = this.#backlog.listOpen()
       this.#interrupt(createTimeoutError(oldest, timeout))
     })
     this.#timer = timer
@@ -177,7 +177,7 @@ export class Mapping implements Feeder, ItemSink, TaskOwner {
     this.#hub.feeders.delete(this)
     this.#removeAbortListener?.()
     this.#input.close()
-    for (const task of this.#backlog.open) this.#hub.cancel(task, undefined)
+    for (const task of this.#backlog.listOpen()) this.#hub.cancel(task, undefined)
     this.#backlog.clear()
   }
 

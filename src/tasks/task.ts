@@ -47,6 +47,8 @@ export class Task {
   /** Its neighbours in a `TaskList`. */
   previous: Task | null = null
   next: Task | null = null
+  /** Its position among the open tasks of its `Backlog`. */
+  position = 0
 
   constructor(owner: TaskOwner, index: number | undefined, payload = NO_PAYLOAD) {
     this.owner = owner

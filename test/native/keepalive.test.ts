@@ -4,7 +4,8 @@ import koffi from 'koffi'
 import { Pull, Push } from '../../src/index.ts'
 import { describeOnLinux } from '../helpers/linux.ts'
 import { describePatched } from '../helpers/patched.ts'
-import { closeAll, open } from '../sockets/ends.ts'
+import { until } from '../helpers/until.ts'
+import { closeAll, open, upTo } from '../sockets/ends.ts'
 
 /** The levels and numbers of `SO_KEEPALIVE`, `TCP_KEEPIDLE`, `TCP_KEEPINTVL` and `TCP_KEEPCNT`. */
 const OPTIONS = [
@@ -70,6 +71,37 @@ describePatched('TCP keepalive', () => {
         }
         assert.deepEqual(await connect(options), Array(2).fill([1, 3600, 5, 3]))
       })
+
+      /** Fills a receiver's queue. `countProbing` returns how many of the connection's ends send probes. */
+      async function fill(options: object) {
+        const push = open(new Push(options))
+        const pull = open(new Pull({ ...options, receiveHighWaterMark: 2 }))
+        const address = await pull.bind(`${scheme}://127.0.0.1:*`)
+        push.connect(address)
+        await push.sendMany(upTo(10).map(String))
+        await until(() => pull.readable)
+        const port = Number(/:(\d+)/.exec(address)?.[1])
+        const countProbing = () => readKeepalives(port).filter(([isOn]) => isOn).length
+        const receiveAll = async () => {
+          for (const each of upTo(10)) assert.equal(Number(await pull.receive()), each)
+        }
+        return { countProbing, receiveAll }
+      }
+
+      it('pauses by default while the receive queue is full', async () => {
+        const { countProbing, receiveAll } = await fill({})
+        await until(() => countProbing() === 1)
+        await receiveAll()
+        await until(() => countProbing() === 2)
+      })
+
+      for (const tcpKeepalive of [0, 1])
+        it(`keeps tcpKeepalive: ${tcpKeepalive} during and after a full queue`, async () => {
+          const { countProbing, receiveAll } = await fill({ tcpKeepalive })
+          assert.equal(countProbing(), 2 * tcpKeepalive)
+          await receiveAll()
+          assert.equal(countProbing(), 2 * tcpKeepalive)
+        })
 
       it('is off with tcpKeepalive: 0', async () => {
         const ends = await connect({ tcpKeepalive: 0 })

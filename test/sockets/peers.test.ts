@@ -42,6 +42,28 @@ function recordPeerEvents(socket: Push | Pull): PeerEvent[] {
 describePatched("a socket's peers", () => {
   afterEach(closeAll)
 
+  it('are decoded only once while peers join, and each read returns its own array', async () => {
+    const sink = open(new Pull())
+    const senders = upTo(40).map(() => open(new Push()))
+    const address = await sink.bind(freeAddress('tcp'))
+    senders[0]?.connect(address)
+    const [first] = await sink.waitForPeers(1)
+    for (const each of senders.slice(1)) each.connect(address)
+    const all = await sink.waitForPeers(senders.length)
+    assert.equal(all[0], first)
+    assert.ok(Object.isFrozen(first))
+
+    const ids = all.splice(0).map(({ id }) => id)
+    assert.equal(new Set(ids).size, senders.length)
+    assert.equal(sink.peers[0], first)
+    senders[0]?.close()
+    await until(() => sink.peers.length < senders.length)
+    assert.deepEqual(
+      sink.peers.map(({ id }) => id),
+      ids.slice(1),
+    )
+  })
+
   it('are the admitted clients with their user ids, but no health check and no rejected client', async () => {
     using context = new Context()
     const [certificate, ada, eve] = [Certificate.generate(), Certificate.generate(), Certificate.generate()]

@@ -4,6 +4,7 @@ import { listEndpoints } from '../../guards/endpoint-security.ts'
 import { hasLostPeers } from '../../raw/records/lost-peers.ts'
 import type { Socket } from '../base/socket.ts'
 import { canListen, type Observer } from '../events/observer.ts'
+import { countPeers } from '../io/peers.ts'
 import { type PollingCall, pollUntil } from '../io/polling.ts'
 
 /** The limit for an attempt that gets no answer, or whose failure cannot be observed. */
@@ -27,7 +28,7 @@ export async function awaitReconnection(socket: Socket, call: PollingCall, timeo
   try {
     await pollUntil(
       { ...call, timeout: Math.min(timeout, MAX_WAIT_MS) },
-      () => hasFailed || socket.peers.length > 0 || hasLostPeers(pointer),
+      () => hasFailed || countPeers(call.core) > 0 || hasLostPeers(pointer),
     )
   } finally {
     for (const type of FAILURES) events?.off(type, noteFailure)

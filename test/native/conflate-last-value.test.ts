@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict'
-import { Dealer, Pull, Push, Subscriber, XPublisher } from '../../src/index.ts'
+import { Dealer, Publisher, Pull, Push, Subscriber, XPublisher } from '../../src/index.ts'
+import { runCode } from '../helpers/child.ts'
 import { describePatched } from '../helpers/patched.ts'
+import { freePort } from '../helpers/port.ts'
 import { until } from '../helpers/until.ts'
-import { closeAll, freeAddress, join, nextEvent, open } from '../sockets/ends.ts'
+import { closeAll, freeAddress, join, nextEvent, open, upTo } from '../sockets/ends.ts'
 
 describePatched('conflate, after a sender has left,', () => {
   afterEach(closeAll)
@@ -84,5 +86,49 @@ describePatched('conflate, after a sender has left,', () => {
     job.disconnect(address)
     await until(() => display.readable)
     assert.equal(String(display.tryReceive()), 'finished')
+  })
+})
+
+describePatched('a sender with conflate that closes', () => {
+  afterEach(closeAll)
+
+  for (const [Sender, Receiver] of [
+    [Push, Pull],
+    [Dealer, Dealer],
+    [Publisher, Subscriber],
+  ] as const)
+    it(`delivers its last value to a connected ${Receiver.name}`, async () => {
+      const display = open(new Receiver())
+      if (display instanceof Subscriber) display.subscribe()
+      const address = await display.bind(freeAddress('tcp'))
+      for (const job of upTo(20)) {
+        const status = new Sender({ conflate: true })
+        status.connect(address)
+        await status.waitForPeers(1)
+        status.trySend(`${job} done`)
+        status.close()
+        assert.equal(String(await display.receive()), `${job} done`)
+      }
+    })
+
+  for (const transport of ['tcp', 'ipc'] as const)
+    it(`delivers it over a new ${transport} connection`, async () => {
+      const display = open(new Pull())
+      const address = await display.bind(freeAddress(transport))
+      for (const job of upTo(20)) {
+        const status = new Push({ conflate: true })
+        status.connect(address)
+        status.trySend(`${job} done`)
+        status.close()
+        assert.equal(String(await display.receive()), `${job} done`)
+      }
+    })
+
+  it('exits with 0, in silence, if its peer is absent', async () => {
+    const outcome = await runCode(`import { Push } from '$src/index.ts'
+      const camera = new Push({ conflate: true })
+      camera.connect('tcp://127.0.0.1:${await freePort('tcp')}')
+      await camera.send('frame')`)
+    assert.deepEqual([outcome.code, outcome.stderr], [0, ''])
   })
 })

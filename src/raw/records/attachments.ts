@@ -5,6 +5,7 @@ import { releaseEndedPipes, typeOf } from '../io/socket-state.ts'
 import { addon } from '../library/addon.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
+import { finishFrameLimit } from './oversized-frames.ts'
 import { notePlace, parsePlace, tellOwnPeers } from './own-peers.ts'
 import { SocketField } from './socket-record.ts'
 
@@ -98,6 +99,7 @@ export function prepareClose(socket: Pointer, handshake: 'defer' | 'wait'): bool
   const attachment = attachments.get(socket)
   if (!attachment) return true
   attachment.beforeClose?.()
+  finishFrameLimit(socket)
   tellOwnPeers(socket)
   if (attachment.hasConnected || attachment.endpoints.size > 0) prepareDelivery(socket, attachment)
   if (!attachment.isWatched) return true

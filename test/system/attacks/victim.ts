@@ -2,6 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { compiledPath } from '../../helpers/compiled.ts'
+import { withoutOversizedFrames } from './expected-reports.ts'
 import type { Health, Target, VictimCommand, VictimReport } from './victims/report.ts'
 
 const DEADLINE_MS = 90_000
@@ -48,13 +49,13 @@ export class Victim {
     })
   }
 
-  /** Ends the process. Resolves to its exit code, signal and output. */
+  /** Ends the process. Resolves to its exit code, signal and unexpected output. */
   async end(): Promise<unknown> {
     if (this.#child.connected) this.#child.send('end' satisfies VictimCommand)
     const timer = setTimeout(() => this.#child.kill('SIGKILL'), DEADLINE_MS)
     const [code, signal] = await this.#ending
     clearTimeout(timer)
-    return { code, signal, printed: this.#stderr }
+    return { code, signal, printed: withoutOversizedFrames(this.#stderr) }
   }
 
   /** Kills the process, after a test has failed. */

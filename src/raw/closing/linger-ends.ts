@@ -69,6 +69,11 @@ export function noteLingering(ends: LingerEnds, { milliseconds, mode }: Linger):
   if (mode !== LINGER_MODES.chosen) ends[LAST_DEFAULT_END] = Math.max(ends[LAST_DEFAULT_END] ?? 0, end)
 }
 
+/** Whether a socket has been closed with the default linger. */
+export function hasDefaultLinger(ends: LingerEnds): boolean {
+  return (ends[LAST_DEFAULT_END] ?? 0) > 0
+}
+
 /** Returns a context's linger, or the time for which its closed sockets may still linger if that is longer. */
 export function extendLinger(linger: number, ends: LingerEnds): number {
   const left = Math.ceil((ends[LAST_END] ?? 0) - monotonicTime())

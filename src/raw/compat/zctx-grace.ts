@@ -11,7 +11,7 @@ import type { Wait } from '../closing/zap-finish.ts'
 import { addon } from '../library/addon.ts'
 import type { Pointer } from '../types.ts'
 
-const GRACE_PERIOD_MS = 5000
+export const GRACE_PERIOD_MS = 5000
 /** For a libzmq that cannot report at exit whether messages were left. */
 const LOSS_MESSAGE =
   'czmq: stopped waiting for a closed context, so that signals can be handled. Any messages that it still has at exit are lost.\n'

@@ -43,7 +43,7 @@ export function isRevoked({ domain, address, publicKey, username }: Admission, r
 
 function isKeyRemoved(domain: string, publicKey: string, { policy, batchId, hasHandler }: Round): boolean {
   const keys = policy.curve.keysOf(domain)
-  if (keys) return keys.lookup(publicKey, batchId) === null && keys.isReadable
+  if (keys) return keys.lookup(publicKey, batchId) === null && !keys.isUnreadable(publicKey)
   // A closed `curveServer` socket may still deliver its queue
   return !hasHandler && !isPrivateDomain(domain)
 }

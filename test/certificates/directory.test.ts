@@ -37,8 +37,8 @@ describe('a directory of certificates', () => {
     const { found, skipped } = read()
     assert.deepEqual(skipped, [])
     assert.deepEqual(new Set(found.keys()), new Set([joe.publicKey, eve.publicKey]))
-    assert.deepEqual(Object.fromEntries(found.get(joe.publicKey) ?? []), joe.metadata)
-    assert.equal(found.get(eve.publicKey)?.size, 0)
+    assert.deepEqual(Object.fromEntries(found.get(joe.publicKey)?.metadata ?? []), joe.metadata)
+    assert.equal(found.get(eve.publicKey)?.metadata.size, 0)
     assert.deepEqual(lookupInC(folder(), joe.publicKey).metadata, joe.metadata)
   })
 
@@ -96,7 +96,7 @@ describe('a directory of certificates', () => {
   itWithC('uses the first of two files with the same key, whereas CZMQ aborts', () => {
     put('b', formatCertificate(KEY_A, { from: 'b' }))
     put('a', formatCertificate(KEY_A, { from: 'a' }))
-    assert.equal(read().found.get(KEY_A)?.get('from'), 'a')
+    assert.equal(read().found.get(KEY_A)?.metadata.get('from'), 'a')
     assert.throws(() => lookupInC(folder(), KEY_A), { signal: 'SIGABRT' })
   })
 

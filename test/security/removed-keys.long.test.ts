@@ -86,6 +86,20 @@ describePatched('a connected client whose key is removed', () => {
     assert.deepEqual(types, [])
   })
 
+  it("is disconnected although another client's file is unreadable", async () => {
+    const { server, address, directory, client } = await start()
+    const other = await admit(server, address, guest)
+    rmSync(join(directory, 'guest'))
+    symlinkSync('guest', join(directory, 'guest'))
+    rmSync(join(directory, 'ada'))
+    await assertDisconnected(client)
+    await other.send('hello')
+    await assertGreeted(server)
+
+    rmSync(join(directory, 'guest'))
+    await assertDisconnected(other)
+  })
+
   it('stays connected with disconnectRemoved: false, or while its file is unreadable', async () => {
     const [kept, unreadable, witness] = [
       await start({ disconnectRemoved: false }),

@@ -1,17 +1,9 @@
 import { endpoint, integer } from '../../common/arguments.ts'
 import { checkOneAddress } from '../../common/c-arguments.ts'
 import { CzmqError, invalidType } from '../../common/errors.ts'
-import { watchHandshakes } from '../../endpoints/handshake-watch.ts'
-import { isOwnedSocket } from '../../endpoints/monitors.ts'
 import { failure } from '../../guards/failure.ts'
-import { withWireLimit } from '../../guards/message-limit.ts'
-import { refuseConnect } from '../../guards/sockets.ts'
-import { noteLingerEndpoint } from '../../raw/closing/socket-lingers.ts'
 import { C } from '../../raw/index.ts'
-import { noteEndpoint } from '../../raw/records/attachments.ts'
-import { failWithoutPeers } from '../../raw/records/lost-peers.ts'
-import { internals, Socket } from '../base/socket.ts'
-import { channels } from '../io/diagnostics.ts'
+import { connectWith, internals, Socket } from '../base/socket.ts'
 import type { SocketOptions } from '../mixins/constructor-options.ts'
 import { defineOptions, requireOpenPointer } from '../mixins/properties.ts'
 import type { Message } from '../mixins/readable.ts'
@@ -99,26 +91,18 @@ export class Peer extends Socket {
     checkOneAddress('connect', address, extra)
     const checked = endpoint('address', address)
     const pointer = requireOpenPointer(this)
-    refuseConnect(pointer, checked)
     if (this.immediate)
       throw new CzmqError(
         'ENOTSUP',
         'A Peer with `immediate` cannot connect, because it would get no routing id',
       )
 
-    const parts = internals(this)
-    watchHandshakes({ handle: parts.core.handle, socket: pointer, isAsync: true }, 'connect', checked)
-    const routingId = withWireLimit(pointer, () => C.zmq_connect_peer(pointer, checked))
-    if (routingId === 0) throw parts.core.publishError(failure('zmq_connect_peer', { address: checked }))
-
-    if (isOwnedSocket(parts.core.handle)) {
-      noteEndpoint(pointer, 'connect', checked)
-      failWithoutPeers(pointer)
-    }
-    noteLingerEndpoint(pointer, 'connect', checked)
-    parts.endpointCount++
-    parts.core.servePending()
-    if (channels.connect.hasSubscribers) parts.core.publish('connect', { address: checked })
+    let routingId = 0
+    connectWith(this, checked, () => {
+      routingId = C.zmq_connect_peer(pointer, checked)
+      if (routingId === 0)
+        throw internals(this).core.publishError(failure('zmq_connect_peer', { address: checked }))
+    })
     return routingId
   }
 }

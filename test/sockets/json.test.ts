@@ -25,6 +25,18 @@ describe('json', () => {
     assert.deepEqual(await Array.fromAsync(pull.json({ signal: AbortSignal.abort() })), [])
   })
 
+  it('refuses text that is not UTF-8, and a new loop continues after it', async () => {
+    const [pull, push] = [open(new Pull()), open(new Push())]
+    await join(pull, push, 'inproc')
+    const latin1 = Buffer.from('"München"', 'latin1')
+    await push.sendMany([latin1, latin1, '"München \uFFFD"'])
+
+    const refusal = { code: 'ERR_CZMQ_JSON', message: /UTF-8/, frames: [latin1] }
+    await assert.rejects(pull.receiveJson(), refusal)
+    await assert.rejects(pull.json().next(), refusal)
+    assert.equal((await pull.json().next()).value?.value, 'München \uFFFD')
+  })
+
   it("keeps a Router's id and metadata in the frames, and throws for invalid JSON", async () => {
     const [server, client] = [open(new Router({ metadataFrames: ['Peer-Address'] })), open(new Dealer())]
     client.routingId = 'ada'

@@ -1,5 +1,6 @@
 // Parses received messages whose last frame is JSON.
 
+import { isUtf8 } from 'node:buffer'
 import { CzmqError } from '../../common/errors.ts'
 import { REP } from '../../raw/generated/constants.ts'
 import { type Internals, internals, type Socket } from '../base/socket.ts'
@@ -17,13 +18,23 @@ export function parseJson<T>(socket: Socket, frames: ReceivedMessage): JsonMessa
   const { metadataFrames, leadingFrames } = internals(socket).receiver
   const index = frames.length - 1 - metadataFrames.length + leadingFrames
   try {
-    const value = JSON.parse(String(frames[index])) as T
+    const value = JSON.parse(decodeText(frames[index] as Buffer)) as T
     frames.splice(index, 1)
     return { value, frames }
   } catch (cause) {
     if (!socket.closed && socket.type === REP) replyAtNextReceive(internals(socket))
-    throw new CzmqError('ERR_CZMQ_JSON', 'The last frame of the message is not JSON', { frames, cause })
+    throw new CzmqError('ERR_CZMQ_JSON', 'The last frame of the message is not JSON in UTF-8', {
+      frames,
+      cause,
+    })
   }
+}
+
+function decodeText(frame: Buffer): string {
+  const text = String(frame)
+  // Decoding has replaced invalid bytes with this character
+  if (text.includes('\uFFFD') && !isUtf8(frame)) throw new SyntaxError('The text is not valid UTF-8')
+  return text
 }
 
 /** Sends an empty reply if the program's next call is a receive, which would otherwise wait indefinitely. */

@@ -12,6 +12,8 @@ import {
   toWritable,
   writableStream,
 } from '../../src/index.ts'
+import { isPatched } from '../helpers/patched.ts'
+import { itIf } from '../helpers/skip.ts'
 import { until } from '../helpers/until.ts'
 
 let number = 0
@@ -274,6 +276,33 @@ describe('streams of sockets', () => {
       await readableStream(pull, { autoClose: true }).cancel()
       assert.equal(pull.closed, true)
     })
+
+    it('settles reader.closed if the socket is closed while no read waits', async () => {
+      const [used, unused] = [readableStream(pull).getReader(), readableStream(pull).getReader()]
+      await push.send('a')
+      assert.equal(String((await used.read()).value), 'a')
+      await turn()
+      pull.close()
+      await Promise.all([used.closed, unused.closed, readableStream(pull).getReader().closed])
+    })
+
+    it('keeps its buffered messages if the socket is closed', async () => {
+      await push.sendMany(['a', 'b'])
+      const stream = readableStream(pull, { highWaterMark: 2 })
+      await turn()
+      pull.close()
+      assert.deepEqual(await Array.fromAsync(stream, String), ['a', 'b'])
+    })
+
+    itIf('the patched libzmq', isPatched)(
+      'rejects reader.closed after an early close with senders',
+      async () => {
+        const sink = new Pull({ senders: 1 })
+        const { closed } = readableStream(sink).getReader()
+        sink.close()
+        await assert.rejects(closed, { code: 'ECONNABORTED' })
+      },
+    )
 
     it('errors if receive fails', async () => {
       pull.receiveTimeout = 1

@@ -61,7 +61,12 @@ function isClearlyUpload(
   query: URLSearchParams,
 ): boolean {
   if (type === 'text/plain' && !method.attachments?.incoming && tryParseJson(bytes)) return false
-  return isMeantForBytes(method, name) || parametersOf(method).some((each) => query.has(each.name))
+  if (isMeantForBytes(method, name)) return true
+
+  // An optional parameter may be a flag such as `force`, for which any Buffer is true
+  const parameters = parametersOf(method)
+  const isRequired = parameters.some((each) => each.name === name && !each.optional)
+  return isRequired && parameters.some((each) => query.has(each.name))
 }
 
 /**
@@ -76,10 +81,11 @@ export function convertFiles({ fields, files }: FormBody, target: UploadTarget):
 
   const parameters = parametersOf(method)
   const names = parameters.map((each) => each.name)
-  const given = { has: (name: string) => fields.has(name) || query.has(name) }
+  const fieldNames = new Set(fields.keys())
+  const given = fieldNames.union(new Set(query.keys()))
   const entries = files.entries().map(([field, bytes]): [string, Buffer] => {
     const name = names.includes(field) || files.size > 1 ? field : findUploadParameter(method, names, given)
-    if (name === undefined || fields.has(name)) throw createNoParameterError(target)
+    if (name === undefined || fieldNames.has(name)) throw createNoParameterError(target)
     if (parameters.some((each) => each.name === name && !allowsBytes(each)))
       throw new HttpFailure(400, `Argument '${name}' of '${target.name}' does not take a file`)
     return [name, bytes]

@@ -9,11 +9,13 @@ import { type Parameter, parametersOf } from '../interface/parameters.ts'
  * has such a name, it receives the body even if a query field has the same name.
  */
 const UPLOAD_NAME = /^(bytes|data|body|buffer|contents?|blob|payload|upload)$/
+/** Typical names of a parameter that identifies a file. If it is blank, it must not get the file instead. */
+const LABEL_NAME = /^(id|path|title)$|[nN]ame$/
 
 /**
  * Returns the method's incoming attachment if it declares one. Otherwise it chooses among the parameters whose
  * schemas allow bytes, and that have no value in the query: required ones first, and of these, one with a typical
- * name. Returns undefined if no parameter can take the upload.
+ * name. One such as `name` comes last. Returns undefined if no parameter can take the upload.
  *
  * @param names - The method's parameters, in their order.
  */
@@ -31,9 +33,10 @@ export function findUploadParameter(
   if (obvious !== undefined && obvious === names[0]) return obvious
 
   const free = candidates.filter(({ name }) => !query.has(name))
-  const required = free.filter(({ optional }) => !optional)
-  const preferred = required.length > 0 ? required : free
-  return (preferred.find(hasUploadName) ?? preferred[0])?.name ?? obvious
+  const likely = free.filter(({ name }) => !LABEL_NAME.test(name))
+  const required = likely.filter(({ optional }) => !optional)
+  const preferred = required.length > 0 ? required : likely
+  return (preferred.find(hasUploadName) ?? preferred[0] ?? free[0])?.name ?? obvious
 }
 
 /** Whether a method shows that a parameter is for bytes, by its option `attachments` or by the parameter's name. */

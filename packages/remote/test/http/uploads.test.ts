@@ -16,6 +16,9 @@ const FILES = {
   put: (bytes: Buffer, name: string, overwrite = false) => record(bytes, name, overwrite),
   store: (name: string, data: Buffer) => record(name, data),
   label: (name = 'unnamed', bytes: Buffer | null = null) => record(name, bytes),
+  keep: (name: string, bytes: Buffer | null = null) => record(name, bytes),
+  show: (fileName: string, image: Buffer) => record(fileName, image),
+  remove: (name: string, force = false) => record(name, force),
   typed: (name: string, image: Buffer) => record(name, image),
   either: (size: number, image: Buffer | string) => record(size, image),
   rename: (from: string, to: string) => record(from, to),
@@ -101,8 +104,9 @@ describe('an upload through the HTTP gateway', () => {
     ['a form', formOf(['file', fileOf('image/png')])],
   ] as const) {
     it(`in ${way} does not run without a required argument`, async () => {
-      for (const path of ['put', 'put?overwrite=true', 'store'])
+      for (const path of ['put', 'put?overwrite=true', 'store', 'keep'])
         await assertRefused(path, body, /^400 .* requires argument 'name'/)
+      await assertRefused('show', body, /^400 .* requires argument 'fileName'/)
       await assertRefused('compare', body, /^400 .* requires argument 'right'/)
       assert.deepEqual(await post('put?name=a', body), ['<hello>', 'a', false])
     })
@@ -124,6 +128,9 @@ describe('an upload through the HTTP gateway', () => {
   it('is refused if the text may have been meant as arguments', async () => {
     await assertRefused('save', JSON.stringify({ data: 1 }), /^415 .* use application\/json/)
     await assertRefused('price', 'ZMQ', /^415 /)
+    for (const text of ['force=false', '']) await assertRefused('remove?name=a', text, /^415 /)
+    await assertRefused('remove?name=a', fileOf('', 'force=false'), /^400 The body is not JSON/)
+    assert.deepEqual(await post('keep?name=a', 'hello'), ['a', '<hello>'])
     await assertRefused('price', fileOf('application/xml', '<symbol/>'), /^415 /)
     await assertRefused('price', fileOf('', '{"symbol":'), /^400 The body is not JSON/)
     assert.deepEqual(await post('save', fileOf('', '{"data":1}')), [1])

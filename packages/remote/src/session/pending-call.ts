@@ -33,6 +33,7 @@ export interface PendingCall {
   /** When the call times out, from `performance.now()`. */
   deadline: number
   readonly timeout: number
+  readonly hasDefaultTimeout: boolean
   /** The incoming call whose deadline has shortened `timeout`. */
   readonly limitedBy: CallContext | undefined
   readonly resolve: (value: unknown) => void
@@ -51,6 +52,8 @@ export interface CallPolicy {
   target?: CallTarget | undefined
   /** The timeout in milliseconds; Infinity means no limit. */
   timeout: number
+  /** Whether the program has set no timeout. */
+  hasDefaultTimeout?: boolean | undefined
   /** The incoming call whose deadline has shortened `timeout`. */
   limitedBy?: CallContext | undefined
   signal?: CallSignal | undefined

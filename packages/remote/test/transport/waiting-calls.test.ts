@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { Forwarder, mapChunks } from '../../../../test/helpers/forwarder.ts'
-import { Cancelled, call, ping, Timeout } from '../../src/index.ts'
+import { Cancelled, Context, call, invoke, ping, Timeout } from '../../src/index.ts'
 import { type Frame, pack } from '../../src/protocol/messages.ts'
 import { FragmentSender } from '../../src/transport/fragment-sender.ts'
 import { useFixtures } from '../helpers/fixtures.ts'
@@ -11,7 +11,7 @@ describe('a call that waits behind an upload', () => {
   const { daemon: start, context, also } = useFixtures()
 
   /** Connects through a line that passes parts only slowly, until it is widened. */
-  async function serve() {
+  async function serve(com: Context = context()) {
     const made: string[] = []
     const service = {
       put: (name: string, _?: unknown): number => made.push(name),
@@ -28,9 +28,8 @@ describe('a call that waits behind an upload', () => {
         return chunk
       })
     const address = await forwarder.start()
-    const com = context()
     const files = com.connect<typeof service>(address, 'com.foo.files')
-    await ping(files)
+    await ping(files, { timeout: 60_000 })
     const widen = (): void => {
       isWide = true
     }
@@ -52,6 +51,19 @@ describe('a call that waits behind an upload', () => {
     widen()
     await Promise.all([...uploads, files.put('last')])
     assert.deepEqual(made, ['renewal', 'video', 'title', 'photo', 'last'])
+  })
+
+  it('outlasts only the default timeout, and only as a further file for the same method', async () => {
+    const { made, files, widen } = await serve(also(new Context({ heartbeat: { timeout: 60_000 } })))
+    const uploads = Promise.all([files.put('video', VIDEO), files.put('title', Buffer.alloc(100))])
+    await Promise.all([
+      assert.rejects(files.pay(), Timeout),
+      assert.rejects(call(files, { timeout: 5000 }).put('late'), Timeout),
+      assert.rejects(invoke(files, 'put', ['later'], { timeout: 5000 }), Timeout),
+    ])
+    widen()
+    await uploads
+    assert.deepEqual(made, ['video', 'title'])
   })
 
   it('frees the calls behind it when it is cancelled', async () => {

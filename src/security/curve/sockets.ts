@@ -3,7 +3,7 @@
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
 import { isHandle, pointerOf, socketOf } from '../../handles/handle.ts'
 import { isGlobalZctx, type Zsock, type Zsocket, zsocketKind, zsockKind } from '../../handles/socket-kinds.ts'
-import { MECHANISM } from '../../raw/generated/constants.ts'
+import { CURVE_SERVER, MECHANISM } from '../../raw/generated/constants.ts'
 import { C } from '../../raw/index.ts'
 import { readInteger } from '../../raw/io/socket-option-access.ts'
 import type { Pointer } from '../../raw/types.ts'
@@ -19,16 +19,22 @@ export interface UnusedSocket {
   readonly pointer: Pointer
 }
 
+const MESH_ADVICE =
+  '. For a CURVE server that also connects to other servers, see "A mesh of routers" in docs/guide/curve-recipes.md'
+
 /** Checks that a socket is still unused, so that none of its traffic has been unencrypted. */
-export function requireUnusedSocket(socket: unknown): UnusedSocket {
+export function requireUnusedSocket(socket: unknown, role: 'server' | 'client'): UnusedSocket {
   const { handle, pointer } = requireOpenSocket(socket)
   if (C.zmq_has('curve') !== 1)
     throw new CzmqError('ENOTSUP', 'ENOTSUP: the loaded libzmq was built without CURVE')
-  if (C.zsock_last_endpoint(pointer))
-    throw new CzmqError('EBUSY', 'EBUSY: CURVE must be set up before the socket is bound or connected', {
-      errno: 16,
-    })
-  if (readInteger(pointer, MECHANISM) !== 0) throw invalidValue('socket', 'already uses a security mechanism')
+
+  const advice = role === 'client' && readInteger(pointer, CURVE_SERVER) === 1 ? MESH_ADVICE : ''
+  if (C.zsock_last_endpoint(pointer)) {
+    const message = `EBUSY: CURVE must be set up before the socket is bound or connected${advice}`
+    throw new CzmqError('EBUSY', message, { errno: 16 })
+  }
+  if (readInteger(pointer, MECHANISM) !== 0)
+    throw invalidValue('socket', `already uses a security mechanism${advice}`)
   return { handle, pointer }
 }
 

@@ -16,7 +16,7 @@ socket.connect(address)
 
 for await (const request of createInterface({ input: process.stdin })) {
   try {
-    await socket.send(request)
+    await socket.send(request, { timeout: Number(timeout) })
     const [reply] = await socket.receive({ timeout: Number(timeout) })
     console.log(`${request}: ${reply}`)
   } catch (error) {

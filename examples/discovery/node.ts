@@ -50,7 +50,8 @@ export class Node {
   async #greet(id: string, endpoint: string): Promise<void> {
     if (this.#peers.has(id)) return
     this.#log(`found a node at ${endpoint}`)
-    const peer = new Push()
+    // The node may leave before it is greeted, and must not keep this process waiting
+    const peer = new Push({ linger: 5000 })
     this.#peers.set(id, peer)
     peer.connect(endpoint)
     await peer.send([this.#id, this.#options.name])

@@ -1,4 +1,4 @@
-/** Requests a greeting: `client ADDRESS SERVER CERTIFICATE NAME`. Exits with 1 if the service rejects it. */
+/** Requests a greeting: `client ADDRESS SERVER CERTIFICATE NAME`. Exits with 3 if the service rejects it. */
 import { CzmqError, curveClient, Request } from 'czmq'
 
 const [address = '', serverKey = '', certificate = '', name = ''] = process.argv.slice(2)
@@ -6,7 +6,7 @@ const client = new Request({ linger: 0 })
 curveClient(client, { serverKey, certificate })
 client.events.once('handshake:error:auth', ({ error }) => {
   console.log(`${name}: rejected (${error.status})`)
-  process.exitCode = 1
+  process.exitCode = 3
   client.close()
 })
 client.connect(address)

@@ -37,5 +37,5 @@ export async function startService({ server, clients }: CertificatePaths): Promi
 export async function runClient(paths: CertificatePaths, address: string, name: string): Promise<void> {
   const child = start('client', [address, paths.serverPublic, getClientPath(paths, name), name])
   const [code] = (await once(child, 'exit')) as [number | null]
-  if (code !== 0 && code !== 1) throw new Error(`${name} ended with exit code ${code}`)
+  if (code !== 0 && code !== 3) throw new Error(`${name} ended with exit code ${code}`)
 }

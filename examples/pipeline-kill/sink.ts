@@ -49,8 +49,9 @@ function report(): void {
   for (const [worker, share] of shares) console.log(`sink: ${share} by ${worker}`)
   const all = Number.isFinite(expected) ? Array.from({ length: expected }, (_, index) => index + 1) : []
   const missing = all.filter((task) => !done.has(task))
-  console.log(`sink: ${done.size} results, missing: ${missing.join(' ') || 'none'}`)
-  process.exitCode = missing.length === 0 && !results.closed ? 0 : 1
+  const list = Number.isFinite(expected) ? missing.join(' ') || 'none' : 'unknown'
+  console.log(`sink: ${done.size} results, missing: ${list}`)
+  process.exitCode = list === 'none' && !results.closed ? 0 : 1
 }
 
 /**

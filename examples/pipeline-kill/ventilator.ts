@@ -27,7 +27,13 @@ await Promise.all([tasks.waitForPeers(Number(workers)), control.waitForPeers(1)]
 
 await sink.send(['expect', count])
 await sink.end()
-for (let task = 1; task <= Number(count); task++) await tasks.send(task)
-console.log(`ventilator: ${count} tasks are distributed`)
-await control.receive()
-tasks.close()
+// The signal may arrive while `send` waits for workers that have all left
+const killed = control.receive().then(() => tasks.close())
+try {
+  for (let task = 1; task <= Number(count); task++) await tasks.send(task)
+  console.log(`ventilator: ${count} tasks are distributed`)
+} catch (error) {
+  if (!tasks.closed) throw error
+  process.exitCode = 1
+}
+await killed

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { decode, encode } from '../../examples/discovery/announcement.ts'
+import { Beacon } from '../../src/index.ts'
 import { freePort } from '../helpers/port.ts'
 import { describeNetwork, enter, makeNetwork, type Network } from '../zbeacon/network.ts'
 import { type Outcome, runExample } from './pipeline-process.ts'
@@ -42,6 +43,16 @@ describe('the discovery example', () => {
       stdout: '',
       stderr: 'Ada: timed out waiting for the other nodes\n',
     })
+  })
+
+  it('exits although a node has left before its greeting', async () => {
+    const port = await freePort('udp')
+    using beacon = new Beacon({ port, interface: '127.0.0.1', group: '239.255.7.7' })
+    beacon.publish(encode({ id: Buffer.alloc(16), port: await freePort('tcp') }), { interval: 20 })
+    const args = ['Ada', ...ON_THIS_MACHINE, '--port', String(port), '--patience', '2']
+    const { code, stdout } = await runExample('discovery/main.ts', args)
+    assert.equal(code, 1)
+    assert.match(stdout, /^Ada: found a node/)
   })
 
   it('reports an invalid command line or interface', async () => {

@@ -21,6 +21,27 @@ describe('the example of a pipeline with a kill signal', () => {
     assert.equal(sink.lines.at(-1), 'sink: 50 results, missing: none')
   })
 
+  it('fails if the number of tasks never arrives', async () => {
+    const [results = '', control = ''] = createIpcAddresses(2)
+    const sink = start('pipeline-kill/sink', 100, results, control)
+    using worker = new Push({ linger: 0 })
+    worker.connect(results)
+    await worker.send(['result', 1, 'Ada'])
+    await sink.endsWith(1)
+    assert.equal(sink.lines.at(-1), 'sink: 1 results, missing: unknown')
+  })
+
+  it('stops a ventilator that has lost all its workers', async () => {
+    const [tasks = '', results = '', control = ''] = createIpcAddresses(3)
+    const sink = start('pipeline-kill/sink', 60_000, results, control)
+    const worker = start('pipeline-kill/worker', 'Ada', 600_000, tasks, results, control)
+    const ventilator = start('pipeline-kill/ventilator', 1_000_000, 1, tasks, results, control)
+    await worker.line(/working on/)
+    await worker.kill()
+    await sink.end('SIGTERM', 1)
+    await ventilator.endsWith(1)
+  })
+
   it('lists the tasks that were lost with a worker, and stops the other workers', async () => {
     const [tasks = '', held = '', results = '', control = ''] = createIpcAddresses(4)
     // The test holds the results back, so that the sink's timeout cannot expire while Ada still works

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { freePort } from '../helpers/port.ts'
 import { anchorsOf, blocksOf, filesOf, listPages, matchesExpected, pageText, programsOf } from './blocks.ts'
@@ -53,10 +53,11 @@ async function freePorts(text: string): Promise<(text: string) => string> {
   return (given) => given.replaceAll(PORT, (port) => free.get(port) ?? port)
 }
 
-/** Gives a project the commands that a reader has installed, so that npx needs no registry. */
+/** Gives a project the commands and examples that a reader has installed, so that npx needs no registry. */
 function installCommands(project: string): void {
   const folder = join(project, 'node_modules/.bin')
   mkdirSync(folder, { recursive: true })
+  symlinkSync(ROOT, join(project, 'node_modules/czmq'))
   for (const [name, file] of Object.entries({ tsc: TSC, czmq: join(ROOT, 'dist/cli.js') }))
     writeFileSync(join(folder, name), `#!/bin/sh\nexec node "${file}" "$@"\n`, { mode: 0o755 })
 }

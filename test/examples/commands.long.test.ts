@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
-import { spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { matchesExpected } from '../docs/blocks.ts'
+import { itWith } from '../helpers/describe-with.ts'
 import { describeNetwork } from '../zbeacon/network.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
@@ -50,8 +51,13 @@ async function assertPrints(commands: string, typed: string, lines: string[]): P
 
 describeNetwork('the commands in the example READMEs', function () {
   this.timeout(180_000)
-  for (const { page, commands, typed, lines } of sessions)
-    it(`print the output shown in ${page}`, () => assertPrints(commands, typed, lines))
+  for (const { page, commands, typed, lines } of sessions) {
+    const canRun =
+      !page.startsWith('jupyter/') || spawnSync('python3', ['-c', 'import ipykernel']).status === 0
+    itWith('python3-ipykernel', canRun)(`print the output shown in ${page}`, () =>
+      assertPrints(commands, typed, lines),
+    )
+  }
 
   it('are shown with their output for every example', () => assert.equal(sessions.length, folders.length))
 })

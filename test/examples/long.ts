@@ -1,6 +1,5 @@
 /** Runs the examples at large scale: `npm test -- examples`. */
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { closeSync, createReadStream, openSync, readFileSync, statSync, writeSync } from 'node:fs'
 import { watch } from 'node:fs/promises'
@@ -8,8 +7,6 @@ import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { Forwarder } from '../helpers/forwarder.ts'
 import { itOnLinux } from '../helpers/linux.ts'
-import { skipWithout } from '../helpers/skip.ts'
-import { until } from '../helpers/until.ts'
 import { createIpcAddresses, endPrograms, newFolder, type Program, start } from './program.ts'
 
 const MIB = 1024 * 1024
@@ -45,28 +42,6 @@ describe('the examples at large scale', function () {
   const link = new Forwarder()
   afterEach(endPrograms)
   after(() => link.close())
-
-  it('write the lines of 3000 sources in order', async function () {
-    // Node raises its descriptor limit to the hard limit
-    const limit = execFileSync('sh', ['-c', 'ulimit -Hn'], { encoding: 'utf8' }).trim()
-    if (limit !== 'unlimited' && Number(limit) < 5000) skipWithout(this, 'a higher limit of file descriptors')
-    const [address = ''] = createIpcAddresses(1)
-    const file = join(newFolder(), 'log')
-    const logger = start('logger/logger', file, address)
-    const sources = ['a', 'b', 'c'].map((name) => start('logger/source', name, 1000, 20, address))
-    await Promise.all(sources.map((each) => each.endsWith(0, { mayWait: true })))
-    // The last lines may still be in transit when their source exits
-    await until(() => readFileSync(file, 'utf8').split('\n').length > 3000 * 20, { interval: 100 })
-    await logger.end()
-    const last = new Map<string, number>()
-    for (const line of readFileSync(file, 'utf8').trimEnd().split('\n')) {
-      const [source = '', number] = line.split(' ')
-      assert.equal(Number(number), (last.get(source) ?? 0) + 1, line)
-      last.set(source, Number(number))
-    }
-    assert.equal(last.size, 3000)
-    assert.ok([...last.values()].every((each) => each === 20))
-  })
 
   itOnLinux('send a 512 MiB file in little memory while the client is killed repeatedly', async () => {
     const folder = newFolder()

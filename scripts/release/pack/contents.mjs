@@ -14,7 +14,7 @@ const EXPECTED_FILES = {
     /^dist\/[\w-]+\.d\.c?ts$|^dist\/types\/(package\.json|.+\.d\.ts)$/,
     /^docs\/guide\/[\w.-]+\.(md|svg)$/,
     /^native\/(binding\.gyp|.+\.[ch])$/,
-    /^examples\/README\.md$|^examples\/(?!deploy\/)[\w-]+\/(README\.md|[\w-]+\.ts)$/,
+    /^examples\/README\.md$|^examples\/(?!deploy\/)[\w-]+\/(README\.md|[\w-]+\.(ts|py|c))$/,
     // Users create keys and settings in examples/deploy, so list its files by name, without wildcards
     /^examples\/deploy\/(README\.md|Dockerfile|\.dockerignore|make-keys\.sh|(compose|kustomization)\.yaml)$/,
     /^examples\/deploy\/app\/((names|package)\.json|(squares|stock)\.mjs)$/,

@@ -27,9 +27,11 @@ WRAPPER_FILE = '<frozen importlib._bootstrap, wrapped by czmq_engine>'
 class Imports:
     def __init__(self) -> None:
         self.requests: dict[str, set[Request]] = {}  # by importer
-        self.texts: dict[
-            str, bytes
-        ] = {}  # the sources of the program's top-level modules, as they were loaded
+        # The sources of the program's top-level modules, as they were loaded
+        self.texts: dict[str, bytes] = {}
+        # The caller, fromlist, module and result of the last import of each name. A function that has an import
+        # repeats it for each item of a map, which would otherwise take over twice as long
+        self.latest: dict[str, tuple[Any, Any, Any, Any]] = {}
         # The module names of python() sources, by the file name of their code, whose globals may be __main__
         self.source_modules: dict[str, str] = {}
 
@@ -37,16 +39,26 @@ class Imports:
         """Starts to record imports. It must precede all code of the program."""
         plain_import, plain_import_module = builtins.__import__, importlib.import_module
         modules, get_frame, record, record_text = sys.modules, sys._getframe, self.record, self.record_text
+        latest, variables = self.latest, vars(modules['__main__'])
 
         def __import__(
             name: str, globals: Any = None, locals: Any = None, fromlist: Any = (), level: int = 0
         ) -> Any:
+            # Several python() sources share the engine's variables as their globals
+            caller = get_frame(1).f_code if globals is variables else globals
+            if name in latest and not level:
+                last_caller, last_fromlist, last_module, result = latest[name]
+                if last_caller is caller and last_fromlist is fromlist and last_module is modules.get(name):
+                    return result
+
             is_new = not level and name not in modules
             # Record it first, because the importer of a missing module is outdated once that is installed
             record(get_frame().f_back, (name, tuple(fromlist) if fromlist else (), level))
             module = plain_import(name, globals, locals, fromlist, level)
             if is_new:
                 record_text(name)
+            elif caller is not None and not level:
+                latest[name] = caller, fromlist, modules.get(name), module
             return module
 
         def import_module(name: str, package: str | None = None) -> Any:
@@ -111,6 +123,7 @@ class Imports:
         """Forgets what a module has imported, because its new code may import others."""
         self.requests.pop(name, None)
         self.texts.pop(name, None)
+        self.latest.clear()
 
 
 def list_imported(importer: str, requests: list[Request]) -> Iterator[str]:

@@ -55,8 +55,9 @@ export interface Calls {
   import(module: string, name?: string): Promise<void>
   /**
    * Sends source files to the engine, which can then import them: as `./fft.js` in JavaScript, or as `fft` in
-   * Python. An unchanged file changes nothing. A changed one is loaded again, and so is each module that has
-   * imported it. A replacement gets the files, too. They are removed when the engine is closed or restarted.
+   * Python. An unchanged file changes nothing. A changed one is loaded again, and so is each module or `setup`
+   * that has imported it. A replacement gets the files, too. They are removed when the engine is closed or
+   * restarted.
    */
   install(...files: (string | URL)[]): Promise<void>
   /** Runs a function in the engine. */

@@ -3,7 +3,8 @@
 
 import { basename } from 'node:path'
 import { findChanged, findLoaded, findOutdated, importFile, replaceFiles } from './loader.ts'
-import { listNames, set } from './namespace.ts'
+import { describeVariable, listNames, set } from './namespace.ts'
+import { keepPrepared } from './repeated-setup.ts'
 
 /** A module, or one of its functions or classes. */
 interface Export {
@@ -24,17 +25,21 @@ let lastInstallation: Promise<unknown> = Promise.resolve()
  * @param files the name and content of each file
  */
 export function install(folder: string, files: readonly (readonly [string, string])[]): Promise<void> {
-  const installation = lastInstallation.then(() => installChanged(folder, findChanged(files)))
+  const installation = lastInstallation.then(() =>
+    keepPrepared(() => installChanged(folder, findChanged(files))),
+  )
   lastInstallation = installation.catch(() => {})
   return installation
 }
 
-async function installChanged(folder: string, changed: ReadonlyMap<string, string>): Promise<void> {
-  if (changed.size === 0) return
+/** Returns the files that it has unloaded. */
+async function installChanged(folder: string, changed: ReadonlyMap<string, string>): Promise<Set<string>> {
+  if (changed.size === 0) return new Set()
   const mayHoldCode = listNames().some((name) => isObject(describeVariable(name)?.value))
   const outdated = mayHoldCode ? (await Promise.all([...findOutdated(changed)].map(listExports))).flat() : []
-  replaceFiles(folder, changed)
+  const unloaded = replaceFiles(folder, changed)
   for (const name of listNames()) await updateVariable(name, outdated)
+  return unloaded
 }
 
 async function updateVariable(name: string, outdated: readonly Export[]): Promise<void> {
@@ -104,10 +109,6 @@ function isDerivedFrom(value: unknown, base: object): boolean {
   const isAncestor = (ancestor: unknown) =>
     isObject(ancestor) && Object.prototype.isPrototypeOf.call(ancestor, value)
   return isAncestor(base) || isAncestor(base.prototype)
-}
-
-function describeVariable(name: string): PropertyDescriptor | undefined {
-  return Object.getOwnPropertyDescriptor(globalThis, name)
 }
 
 function isObject(value: unknown): value is object {

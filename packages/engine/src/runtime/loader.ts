@@ -27,9 +27,9 @@ const graph = new ImportGraph(WORKING_FOLDER)
 let installed: InstalledFiles | undefined
 /** The path from which each installed file is loaded, by its home. */
 const locations = new Map<string, string>()
-/** The installed files whose home Node.js has not loaded yet. */
-const unusedHomes = new Set<string>()
-/** The revision at which each file that is not installed was last unloaded. */
+/** The installed files that may yet be loaded from their home, because no import has resolved them. */
+const unresolvedFiles = new Set<string>()
+/** The revision at which each file was last unloaded. */
 const revisions = new Map<string, number>()
 /** The digests of the modules that were loaded from the working directory, as they were then. */
 const digests = new Map<string, string>()
@@ -37,6 +37,7 @@ const digests = new Map<string, string>()
 const importedFiles = new Set<string>()
 /** The files that are known to be ES modules. */
 const esModules = new Set<string>()
+let collectedImports: Set<string> | undefined
 
 /** Counts the installations that have changed a file. */
 export let revision = 0
@@ -44,6 +45,16 @@ export let revision = 0
 /** Starts to record imports. It must precede all code of the program. */
 export function watchImports(): void {
   if (HAS_HOOKS) module.registerHooks({ resolve: resolveImport })
+}
+
+/** Runs a function, and adds the homes of the files that are imported meanwhile to a set. */
+export async function collectImports(homes: Set<string>, run: () => unknown): Promise<void> {
+  collectedImports = homes
+  try {
+    await run()
+  } finally {
+    collectedImports = undefined
+  }
 }
 
 /** Returns the URL of the installed file that a specifier in the working directory refers to, if any. */
@@ -80,8 +91,9 @@ export function findOutdated(changed: ReadonlyMap<string, string>): Set<string> 
  * Installs files, and unloads what they outdate.
  *
  * @param parent the folder for installed files
+ * @returns the homes of the unloaded files
  */
-export function replaceFiles(parent: string, changed: ReadonlyMap<string, string>): void {
+export function replaceFiles(parent: string, changed: ReadonlyMap<string, string>): Set<string> {
   const outdated = findOutdated(changed)
   installed ??= new InstalledFiles(parent, WORKING_FOLDER)
   const link = installed.write(changed)
@@ -89,18 +101,18 @@ export function replaceFiles(parent: string, changed: ReadonlyMap<string, string
   const folder = HAS_HOOKS ? link : installed.folder
   revision++
 
-  for (const home of changed.keys().map((name) => join(WORKING_FOLDER, name))) {
-    if (locations.has(home)) continue
-    if (!digests.has(home) && !revisions.has(home)) unusedHomes.add(home)
-    // A module that was loaded with the same text stays where it is
-    locations.set(home, home)
-  }
+  // A module that was loaded with the same text stays where it is
+  for (const home of changed.keys().map((name) => join(WORKING_FOLDER, name)))
+    locations.getOrInsert(home, home)
   for (const home of outdated) {
+    if (digests.has(home) || !locations.has(home)) revisions.set(home, revision)
     unload(home)
-    if (locations.has(home)) locations.set(home, join(folder, basename(home)))
-    else revisions.set(home, revision)
+    if (!locations.has(home)) continue
+    locations.set(home, join(folder, basename(home)))
+    unresolvedFiles.add(home)
   }
   graph.forgetImportsOf(outdated)
+  return outdated
 }
 
 /** Imports a file by its home. */
@@ -160,7 +172,7 @@ function resolveImport(specifier: string, context: ResolveHookContext, next: Nex
 
   // Record it before it is resolved, because the importer of a missing file is outdated once that is installed
   const named = graph.isInPackage(importer) ? undefined : findNamedFile(specifier, importer, isRequire)
-  if (named !== undefined) graph.add(importer, named)
+  if (named !== undefined) recordImport(importer, named)
 
   const resolved =
     named !== undefined && locations.has(named)
@@ -170,14 +182,20 @@ function resolveImport(specifier: string, context: ResolveHookContext, next: Nex
   const home = toHome(fileURLToPath(resolved.url))
   if (graph.isInPackage(home)) return resolved
 
-  graph.add(importer, home)
+  recordImport(importer, home)
   if (!isRequire) importedFiles.add(home)
   if (resolved.format?.startsWith('module')) esModules.add(home)
-  if (dirname(home) === WORKING_FOLDER && !locations.has(home)) recordDigest(home)
   // An equal file in the working directory still has its data files beside it
-  if (unusedHomes.delete(home) && installed?.isSameAs(home)) locations.set(home, home)
+  if (unresolvedFiles.delete(home) && !(isRequire && isCachedForRequire(home)) && installed?.isSameAs(home))
+    locations.set(home, home)
+  if (dirname(home) === WORKING_FOLDER && (locations.get(home) ?? home) === home) recordDigest(home)
   if (isRequire) checkCanRequire(home)
   return relocate(resolved, home)
+}
+
+function recordImport(importer: string, home: string): void {
+  graph.add(importer, home)
+  collectedImports?.add(home)
 }
 
 /** Returns the path that a specifier spells out. A package's name has none. */
@@ -227,9 +245,13 @@ function relocate(resolved: ResolveFnOutput, home: string): ResolveFnOutput {
   return { ...(location === undefined && resolved), url: url.href, shortCircuit: true }
 }
 
-/** `require` ignores the query of an ES module. */
+/** Returns whether `require` would find old code at a file's home. It ignores the query of an ES module. */
+function isCachedForRequire(home: string): boolean {
+  return revisions.has(home) && esModules.has(home)
+}
+
 function checkCanRequire(home: string): void {
-  if (!revisions.has(home) || !esModules.has(home) || (locations.get(home) ?? home) !== home) return
+  if (!isCachedForRequire(home) || (locations.get(home) ?? home) !== home) return
   throw new Error(
     `${home} has imported a file that install() has replaced, and require() cannot load an ES module again. Use import(), or call restart()`,
   )

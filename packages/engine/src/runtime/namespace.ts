@@ -41,6 +41,11 @@ function getVariable(name: string): unknown {
   return globals[name]
 }
 
+/** Looks at a variable without running its getter, which may throw. */
+export function describeVariable(name: string): PropertyDescriptor | undefined {
+  return Object.getOwnPropertyDescriptor(globalThis, name)
+}
+
 /** Returns the sorted names of the user's variables. */
 export function listNames(): string[] {
   const own = Object.keys(globalThis).filter((name) => !builtInNames.has(name))

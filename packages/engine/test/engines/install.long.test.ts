@@ -101,6 +101,20 @@ describe('install', () => {
       equal(await call(specifier), false)
     })
 
+    it('finds the data files of a module that was edited in the working directory', async () => {
+      const read = (rate: number) =>
+        ({
+          node: `import fs from 'node:fs'\nexport const rate = () => fs.existsSync(import.meta.dirname + '/data') && ${rate}`,
+          python: `import os\nrate = lambda: os.path.exists(os.path.dirname(__file__) + '/data') and ${rate}`,
+        })[language]
+      write('data', '')
+      await start({ language })
+      for (const rate of [19, 21, 23]) {
+        await engine.install(write(file, read(rate)))
+        equal(await call(specifier), rate)
+      }
+    })
+
     it('replaces a module of the working directory that is named by its path', async () => {
       const path = write(file, format(19))
       await start({ language })
@@ -216,6 +230,20 @@ describe('install', () => {
       for (const rate of [19, 21]) {
         await install('tax.py', `RATE = ${rate}`)
         equal(await call('shop.invoice'), rate)
+      }
+    })
+
+    it('tells apart the sources that repeat an import with the same globals', async () => {
+      await install('tax.py', 'RATE = 19')
+      await engine.set({ factor: 1 })
+      const readers = ['a', 'b'].map((name) =>
+        python<(item: number) => number>(
+          `seen = []\ndef ${name}(item):\n  import tax\n  seen.append(tax.RATE * factor)\n  return seen[0]`,
+        ),
+      )
+      for (const rate of [19, 21, 23]) {
+        await install('tax.py', `RATE = ${rate}`)
+        for (const each of readers) deepEqual(await engines.map(each, [1, 2]).toArray(), [rate, rate])
       }
     })
 

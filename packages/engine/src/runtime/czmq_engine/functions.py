@@ -47,14 +47,22 @@ class Functions:
         engine = state.engine
         body, frames = self.definitions[number]
         about = decode(parse(body)[0], frames)
-        ready = self.ready  # with `concurrency`, an installation may discard it while the function loads
-        function = self.find(about)
-        if 'use' in about:
-            function = apply_use(function, about['use'], about['args'], about.get('watch', False))
+        # With `concurrency`, wait for an installation, which may have to run `setup` first
+        with engine.installed.lock:
+            ready = self.ready  # a later one may discard it while the function loads
+        function = self.bind_setup(about) if about.get('use') == 'setup' else self.load(about)
         if number in self.definitions:
             ready[number] = function
         engine.send(LOADED, engine.running(), 'null')
         return function
+
+    def bind_setup(self, about: dict[str, Any]) -> Callable[[], None]:
+        """`setup` is loaded for each run, because `install` may have replaced its code."""
+        return lambda: state.engine.setup.run(lambda: self.load(about)(), about.get('watch', False))
+
+    def load(self, about: dict[str, Any]) -> Callable[..., Any]:
+        function = self.find(about)
+        return apply_use(function, about['use'], list(about['args'])) if 'use' in about else function
 
     def drop_modules(self, unloaded: dict[str, Any]) -> None:
         """Makes functions resolve their modules again. The unloaded sources run again at their next call."""
@@ -136,7 +144,7 @@ class Functions:
             raise
 
 
-def apply_use(function: Callable[..., Any], use: str, args: list, watches: bool) -> Callable[..., Any]:
+def apply_use(function: Callable[..., Any], use: str, args: list) -> Callable[..., Any]:
     """Wraps a function so that it is called as `use` specifies. See message/definition.ts."""
     engine = state.engine
     named = args.pop() if args and type(args[-1]) is Kwargs else {}
@@ -155,8 +163,6 @@ def apply_use(function: Callable[..., Any], use: str, args: list, watches: bool)
     def setup() -> None:
         engine.resolve(with_arguments())
         engine.share_context()
-        if watches:
-            engine.assignments.watch_setup_variables()
 
     def stream(key: str, /, *own: Any, **own_named: Any) -> None:
         engine.streams.open(key, lambda: function(*own, **own_named))

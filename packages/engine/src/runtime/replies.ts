@@ -2,7 +2,8 @@
 // is killed right afterwards.
 
 import { writeSync } from 'node:fs'
-import type { OutgoingMessage } from '../message/message.ts'
+import { encodeText } from '../message/encode.ts'
+import { KIND, type OutgoingMessage } from '../message/message.ts'
 import { pack } from '../message/writer.ts'
 
 const REPLY_FD = 4
@@ -60,4 +61,10 @@ function writeAll(pieces: readonly Buffer[]): void {
     if ((error as NodeJS.ErrnoException).code !== 'EPIPE') throw error
     isHostGone = true
   }
+}
+
+export function sendReport(task: number, value: unknown): void {
+  const frames: Uint8Array[] = []
+  const body = encodeText(value, frames, 'report')
+  sendToHost({ kind: KIND.REPORT, task, body, frames })
 }

@@ -146,3 +146,11 @@ def is_user_file(file: str) -> bool:
 
 
 PACKAGE_FOLDER = os.path.dirname(__file__)
+
+
+async def capture_outcome(awaitable: Any) -> tuple[Any, BaseException | None]:
+    """Returns an awaitable's value and error as a pair, so that the error does not pass through asyncio."""
+    try:
+        return await awaitable, None
+    except BaseException as error:
+        return None, error

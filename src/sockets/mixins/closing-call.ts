@@ -12,6 +12,8 @@ export interface Ending {
   readonly isDone: (call: PollingCall, left: number) => Promise<boolean>
   /** Whether the call resolves although a timeout, an abort or a close has ended its wait. */
   readonly isDoneEnough?: () => boolean
+  /** Called before the socket is closed, if the call resolves. */
+  readonly onSuccess?: (call: PollingCall) => void
 }
 
 const results = new WeakMap<Socket, Promise<void>>()
@@ -39,14 +41,12 @@ export async function closeOnce(
 }
 
 async function closeWhenDone(socket: Socket, ending: Ending, call: PollingCall): Promise<void> {
-  const { core, sender, timeout } = call
+  const { core, sender } = call
   sender.refuseMessages()
   try {
-    if (await pollUntil(call, (left) => ending.isDone(call, left))) return
-    const description = `${core.name}.${ending.name} has discarded the remaining messages, because it`
-    throw timeoutError({ description }, timeout)
+    await waitUntilDone(ending, call)
+    ending.onSuccess?.(call)
   } catch (error) {
-    if (ending.isDoneEnough?.()) return
     if (core.closed) interrupted.add(socket)
     // A borrowed handle stays open, so its messages are left to its owner
     else (core.isBorrowed ? forgiveLosses : abandonMessages)(core.pointer)
@@ -54,5 +54,15 @@ async function closeWhenDone(socket: Socket, ending: Ending, call: PollingCall):
     throw error
   } finally {
     socket.close()
+  }
+}
+
+async function waitUntilDone(ending: Ending, call: PollingCall): Promise<void> {
+  try {
+    if (await pollUntil(call, (left) => ending.isDone(call, left))) return
+    const description = `${call.core.name}.${ending.name} has discarded the remaining messages, because it`
+    throw timeoutError({ description }, call.timeout)
+  } catch (error) {
+    if (!ending.isDoneEnough?.()) throw error
   }
 }

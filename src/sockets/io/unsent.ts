@@ -1,0 +1,47 @@
+// Adds the messages that JavaScript still holds at a socket's close to libzmq's account of delivery. The account knows
+// whether that is a loss, by the socket's type and linger.
+
+import { queueMicrotask } from '../../common/timers.ts'
+import { addExitHook, removeExitHook } from '../../handles/exit-hook.ts'
+import { isExiting, printDiscarded } from '../../raw/closing/exit-wait.ts'
+import { LINGER } from '../../raw/generated/constants.ts'
+import { holdAccount } from '../../raw/io/delivery.ts'
+import { readInteger } from '../../raw/io/socket-option-access.ts'
+import type { Pointer } from '../../raw/types.ts'
+import type { MessageLike } from './frames.ts'
+
+/** What a close leaves unsent: nothing, messages whose calls or callbacks are about to fail, or messages without any. */
+export type Unsent = 'nothing' | 'failing' | 'lost'
+
+/** Gives libzmq a message beyond the high-water mark, and returns whether it was taken. */
+export type Pass = (message: MessageLike | MessageLike[]) => boolean
+
+/** Messages that have not reached `send` yet. It is called when the socket closes, and passes those that it may. */
+export type Backlog = (pass: Pass) => Unsent
+
+/** Call it just before the socket is closed. */
+export function countUnsent(socket: Pointer, unsent: readonly Unsent[]): void {
+  if (unsent.every((each) => each === 'nothing')) return
+  const release = holdAccount(socket) ?? imitateAccount(socket)
+  if (isExiting() || unsent.includes('lost')) {
+    release({ hasUnsent: true })
+    return
+  }
+
+  // The program learns of a failed call in a microtask, unless it exits first
+  const hook = { end: () => release({ hasUnsent: true }) }
+  addExitHook(hook)
+  queueMicrotask(() => {
+    if (isExiting()) return
+    removeExitHook(hook)
+    release({ hasUnsent: false })
+  })
+}
+
+/** A system's libzmq has no account, so the loss is only printed. */
+function imitateAccount(socket: Pointer): (outcome: { hasUnsent: boolean }) => void {
+  const acceptsLoss = readInteger(socket, LINGER) !== -1
+  return ({ hasUnsent }) => {
+    if (hasUnsent && !acceptsLoss) printDiscarded()
+  }
+}

@@ -1,0 +1,69 @@
+import { Dealer } from '../../src/index.ts'
+import { describePatched } from '../helpers/patched.ts'
+import { itConcurrently } from '../helpers/together.ts'
+import { delivers, ends } from './unsent.ts'
+
+const CONNECTED = 'const push = new Push(); push.connect(address);'
+const WITHOUT_PEER = "const push = new Push(); await push.bind('tcp://127.0.0.1:*');"
+const SEND_ALL = 'for (const line of lines) void push.send(line);'
+const EXIT = 'ready(); process.exit(0)'
+const TURN = 'await new Promise((resolve) => setTimeout(resolve, 10));'
+
+describePatched('exit, with messages that JavaScript still holds,', function () {
+  this.timeout(180_000)
+  itConcurrently({
+    'delivers waiting sends': delivers(`${CONNECTED} ${SEND_ALL} ${EXIT}`),
+    "delivers a Dealer's": delivers(
+      `const push = new Dealer(); push.connect(address); ${SEND_ALL} ${EXIT}`,
+      Dealer,
+    ),
+    'delivers those of a borrowed handle': delivers(
+      `const push = Push.from(zsocket.new(zctx.new(), zmq.PUSH)); push.connect(address); ${SEND_ALL} ${EXIT}`,
+    ),
+    "delivers the rest of sendMany's array": delivers(`${CONNECTED} void push.sendMany(lines); ${EXIT}`),
+    'delivers the sends for which end waits': delivers(`${CONNECTED} ${SEND_ALL} void push.end(); ${EXIT}`),
+
+    'fails a Push without a peer': ends('fails', `${WITHOUT_PEER} ${SEND_ALL} ${EXIT}`),
+    'only reports those of a Dealer': ends(
+      'reports',
+      `const push = new Dealer(); await push.bind('tcp://127.0.0.1:*'); ${SEND_ALL} ${EXIT}`,
+    ),
+    'accepts the loss with a finite linger': ends(
+      'is silent',
+      `${WITHOUT_PEER} push.linger = 100; ${SEND_ALL} ${EXIT}`,
+    ),
+    'fails if it hides the rejections of a close': ends(
+      'fails',
+      `${WITHOUT_PEER} ${SEND_ALL} push.close(); ${EXIT}`,
+    ),
+    'is silent if the program has seen the rejection': ends(
+      'is silent',
+      `${WITHOUT_PEER} const sending = push.send('line'); push.close(); await sending.catch(() => {}); ${EXIT}`,
+    ),
+    "fails for the rest of sendMany's iterator": ends(
+      'fails',
+      `${CONNECTED} void push.sendMany(lines.values()); ${EXIT}`,
+    ),
+    'fails for an async iterable that could not start': ends(
+      'fails',
+      `${CONNECTED} void push.sendMany((async function* () { yield* lines })()); ${EXIT}`,
+    ),
+    'is silent for an async iterable that has nothing more': ends(
+      'is silent',
+      `${CONNECTED} void push.sendMany((async function* () { yield 'line'; await new Promise(() => {}) })())
+      ${TURN} ${TURN} ${EXIT}`,
+    ),
+    "fails for a Node stream's buffer": ends(
+      'fails',
+      `${CONNECTED} const stream = toWritable(push); for (const line of lines) stream.write(line); ${EXIT}`,
+    ),
+    "fails for a web stream's buffer": ends(
+      'fails',
+      `${CONNECTED} const writer = writableStream(push).getWriter(); void writer.write('line'); ${EXIT}`,
+    ),
+    'is silent for streams that have sent everything': ends(
+      'is silent',
+      `${CONNECTED} await writableStream(push).getWriter().write('line'); toWritable(push).write('line'); ${EXIT}`,
+    ),
+  })
+})

@@ -1,0 +1,49 @@
+// Runs senders that end while JavaScript still holds some of their messages.
+
+import assert from 'node:assert/strict'
+import { type Dealer, Pull } from '../../src/index.ts'
+import { type Outcome, runCode } from '../helpers/child.ts'
+import { freePort } from '../helpers/port.ts'
+
+const COUNT = 2500
+const UNSENT_LINE = /^czmq: queued messages were discarded, because their socket was closed before[^\n]*\n$/
+
+/** The program has `address`, and `lines`: more messages than the default high-water mark. */
+function run(address: string, code: string, onOutput: () => void = () => undefined): Promise<Outcome> {
+  return runCode(
+    `import { writeSync } from 'node:fs'
+    import { Dealer, Push, toWritable, writableStream, zctx, zmq, zsocket } from '$src/index.ts'
+    import * as v5 from '$src/v5-compat.ts'
+    const address = '${address}'
+    const lines = Array.from({ length: ${COUNT} }, (_, index) => String(index))
+    const ready = () => writeSync(1, 'ready')
+    ${code}`,
+    { onOutput },
+  )
+}
+
+/** A test whose receiver starts only when the program calls `ready`, and must get all lines in order. */
+export function delivers(code: string, Receiver: typeof Pull | typeof Dealer = Pull): () => Promise<void> {
+  return async () => {
+    const address = `tcp://127.0.0.1:${await freePort('tcp')}`
+    using receiver = new Receiver({ receiveTimeout: 90_000 })
+    const outcome = run(address, code, () => receiver.bindSync(address))
+    const [{ code: exitCode, stderr }] = await Promise.all([outcome, receiveLines(receiver)])
+    assert.equal(exitCode, 0, stderr)
+    assert.doesNotMatch(stderr, /discarded/i)
+  }
+}
+
+async function receiveLines(receiver: Pull | Dealer): Promise<void> {
+  for (let index = 0; index < COUNT; index++) assert.equal(String(await receiver.receive()), String(index))
+}
+
+/** A test whose program has no peer, or a `Pull` that takes everything. */
+export function ends(expected: 'fails' | 'reports' | 'is silent', code: string): () => Promise<void> {
+  return async () => {
+    using receiver = new Pull({ receiveHighWaterMark: 0 })
+    const { code: exitCode, stderr } = await run(await receiver.bind('tcp://127.0.0.1:*'), code)
+    assert.equal(exitCode, expected === 'fails' ? 1 : 0, stderr)
+    assert.match(stderr.replaceAll(/^czmq: waiting.*\n/gm, ''), expected === 'is silent' ? /^$/ : UNSENT_LINE)
+  }
+}

@@ -171,8 +171,8 @@ export class EmitterSocket extends EventEmitter {
   }
 
   /**
-   * Closes the socket. Queued messages for which libzmq has no room are discarded. Their callbacks receive an
-   * error; messages without a callback cause a warning.
+   * Closes the socket. Queued messages are still delivered within the `linger`. If they have no connection to wait for,
+   * their callbacks receive an error, and those without a callback count as lost.
    */
   close(): this {
     this[STATE].close()

@@ -8,8 +8,6 @@ export interface Backlog {
    * event loop iteration.
    */
   retry: () => void
-  /** Called if the socket is closed during the wait. */
-  discard: () => void
 }
 
 /**
@@ -67,7 +65,6 @@ export class Writability implements WaitQueue {
   }
 
   end(): void {
-    this.#backlog?.discard()
     this.#backlog = null
   }
 }

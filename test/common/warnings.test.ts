@@ -13,8 +13,8 @@ describe('warnings', () => {
       const socket = v5.socket('push')
       v5.Context.setMaxThreads(3)
       socket.bindSync('inproc://jobs')
-      socket.send('job')
-      socket.close()`)
+      socket.close()
+      socket.send('job')`)
     assert.deepEqual(
       stdout.trim().split('\n'),
       ['Warning CZMQ_LATE_OPTION', 'Warning CZMQ_LATE_CONTEXT_OPTION', 'Warning CZMQ_DISCARDED'],

@@ -155,10 +155,10 @@ describe('v5-compat messages', () => {
     assert.deepEqual(await Promise.all(seen), ['ada', 'bob'])
   })
 
-  it('that close() discards cause EBADF in their callback, or a warning if they have none', async () => {
+  it('that close() cannot pass on cause EBADF in their callback, and later ones a warning', async () => {
     const push = socket('push', { linger: 100 })
     const [result, warning] = [sent(push, 'first'), nextWarning()]
-    push.send('second').close()
+    push.close().send('second')
     assert.equal(((await result) as NodeJS.ErrnoException).code, 'EBADF')
     assert.match(await warning, /^Messages were discarded/)
   })

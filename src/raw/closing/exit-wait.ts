@@ -210,7 +210,9 @@ function waitUntil(
   restoreDefaultSignals()
   if (linger === null && deadline === Number.POSITIVE_INFINITY && !hasWarned) {
     hasWarned = true
-    writeToStderr(WAITING_MESSAGE)
+    const found = addon()
+    if (found) found.announceQueues()
+    else writeToStderr(WAITING_MESSAGE)
   }
 
   while (monotonicTime() < deadline)

@@ -1,0 +1,48 @@
+import assert from 'node:assert/strict'
+import { Pull } from '../../src/index.ts'
+import { absentPeer } from '../helpers/absent.ts'
+import { runCode } from '../helpers/child.ts'
+import { isLinux } from '../helpers/linux.ts'
+import { describePatched } from '../helpers/patched.ts'
+import { itConcurrently } from '../helpers/together.ts'
+
+/** Resolves to the first output on stderr of a program that waits, and kills the program. */
+async function readFirstLine(code: string): Promise<string> {
+  const { stderr } = await runCode(`import { Dealer, Push, toWritable, zsock, zstr } from '$src/index.ts'\n${code}`, {
+    onStart: (child) => child.stderr?.once('data', () => child.kill('SIGKILL')),
+  })
+  return stderr
+}
+
+/** A program sends to a Pull that does not read. */
+const namesStalledPeer = (send: (address: string) => string) => async (): Promise<void> => {
+  using pull = new Pull({ receiveHighWaterMark: 1, receiveBufferSize: 8192 })
+  const address = await pull.bind('tcp://127.0.0.1:*')
+  const line = await readFirstLine(send(address))
+  assert.ok(line.includes(`They are from a Push to ${address}, which must read`), line)
+}
+
+const sendWithClass = (count: number) => (address: string) =>
+  `const push = new Push({ sendBufferSize: 200_000 }); push.connect('${address}')
+  await push.waitForPeers(1)
+  await push.sendMany(Array(${count}).fill('x'.repeat(10_000)))`
+
+if (isLinux)
+  describePatched('a wait without a limit', function () {
+    this.timeout(180_000)
+    itConcurrently({
+      'at exit names the socket that has messages for an absent peer': async () => {
+        const line = await readFirstLine(`const [busy, idle] = [new Dealer(), new Push()]
+          for (const each of [busy, idle]) each.connect('${absentPeer()}')
+          await busy.send('request')`)
+        assert.ok(line.includes(`They are from a Dealer to ${absentPeer()}, which is not connected.`), line)
+        assert.match(line, /set linger: 0/)
+      },
+      'names a peer that does not read the queue': namesStalledPeer(sendWithClass(200)),
+      "names a peer that does not read the system's buffer": namesStalledPeer(sendWithClass(10)),
+      'names the peer of a zsock': namesStalledPeer(
+        (address) => `const push = zsock.newPush('${address}')
+          for (let count = 0; count < 900; count++) zstr.send(push, 'x'.repeat(10_000))`,
+      ),
+    })
+  })

@@ -38,6 +38,16 @@ if (isLinux)
         assert.ok(line.includes(`They are from a Dealer to ${absentPeer()}, which is not connected.`), line)
         assert.match(line, /set linger: 0/)
       },
+      'in end names an absent address beside a connected one': async () => {
+        using pull = new Pull()
+        const line = await readFirstLine(`const push = new Push()
+          push.connect('${await pull.bind('tcp://127.0.0.1:*')}')
+          push.connect('${absentPeer()}')
+          await push.sendMany(['one', 'two'])
+          await push.end()`)
+        assert.match(line, /CZMQ_ABSENT_PEER.*Push\.end is waiting/)
+        assert.ok(line.includes(`no peer is connected at ${absentPeer()}.`), line)
+      },
       'names a peer that does not read the queue': namesStalledPeer(sendWithClass(200)),
       "names a peer that does not read the system's buffer": namesStalledPeer(sendWithClass(10)),
       'names the peer of a zsock': namesStalledPeer(

@@ -8,9 +8,12 @@ import { itConcurrently } from '../helpers/together.ts'
 
 /** Resolves to the first output on stderr of a program that waits, and kills the program. */
 async function readFirstLine(code: string): Promise<string> {
-  const { stderr } = await runCode(`import { Dealer, Push, toWritable, zsock, zstr } from '$src/index.ts'\n${code}`, {
-    onStart: (child) => child.stderr?.once('data', () => child.kill('SIGKILL')),
-  })
+  const { stderr } = await runCode(
+    `import { Dealer, Push, toWritable, zsock, zstr } from '$src/index.ts'\n${code}`,
+    {
+      onStart: (child) => child.stderr?.once('data', () => child.kill('SIGKILL')),
+    },
+  )
   return stderr
 }
 
@@ -47,6 +50,22 @@ if (isLinux)
           await push.end()`)
         assert.match(line, /CZMQ_ABSENT_PEER.*Push\.end is waiting/)
         assert.ok(line.includes(`no peer is connected at ${absentPeer()}.`), line)
+      },
+      'in send is announced only for a socket without a peer': async () => {
+        using pull = new Pull({ receiveHighWaterMark: 1, receiveBufferSize: 8192 })
+        const line =
+          await readFirstLine(`const [served, limited, lonely] = [new Push(), new Push(), new Dealer()]
+          served.connect('${await pull.bind('tcp://127.0.0.1:*')}')
+          await served.waitForPeers(1)
+          void served.sendMany(Array(5000).fill('x'.repeat(10_000)))
+          void limited.send('task', { timeout: 170_000 })
+          await limited.waitForPeers(1, { timeout: 2000 }).catch(() => {})
+          await lonely.send('task')`)
+        assert.match(line, /CZMQ_ABSENT_PEER.*Dealer\.send is waiting, but no peer is connected/)
+      },
+      'in a stream is announced, too': async () => {
+        const line = await readFirstLine("toWritable(new Push()).write('task')")
+        assert.match(line, /CZMQ_ABSENT_PEER.*Push\.send is waiting/)
       },
       'names a peer that does not read the queue': namesStalledPeer(sendWithClass(200)),
       "names a peer that does not read the system's buffer": namesStalledPeer(sendWithClass(10)),

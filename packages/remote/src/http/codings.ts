@@ -77,5 +77,8 @@ export async function decodeBody(
 
 /** Creates the error for a body that is too large. */
 export function createTooLargeError(maxBytes: number): HttpFailure {
-  return new HttpFailure(413, `The body has more than ${maxBytes} bytes`)
+  return new HttpFailure(
+    413,
+    `The body has more than ${maxBytes} bytes. To allow more, raise the gateway's maxBody (--max-message-size)`,
+  )
 }

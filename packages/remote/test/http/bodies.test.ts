@@ -29,7 +29,7 @@ describe('request bodies in the HTTP gateway', () => {
         headers: BINARY_HEADERS,
       })
       assert.equal(response.status, 413)
-      assert.match(((await response.json()) as { error: string }).error, /more than 1000 bytes/)
+      assert.match(((await response.json()) as { error: string }).error, /more than 1000 bytes.* maxBody/)
     }
     // This client sends no Content-Length, and reads only after it has sent everything
     const socket = connectTo(gateway)

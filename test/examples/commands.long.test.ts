@@ -12,6 +12,15 @@ const EXAMPLES = join(ROOT, 'examples')
 /** Matches a block of commands, optional typed input, and a block with some of the output lines. */
 const SESSION_PATTERN = /^```sh\n(.*?)^```\n+(?:Type `(.*?)`:\n+)?```text\n(.*?)^```$/ms
 
+/** The programs that only some examples need, each with a command that fails without them. */
+const NEEDS: Record<string, [name: string, check: string]> = {
+  'jupyter/README.md': ['python3-ipykernel', 'python3 -c "import ipykernel"'],
+  'tasks/README.md': [
+    'python3-zmq, or no compiler with the headers of CZMQ, Jansson and libsodium',
+    'python3 -c "import zmq" && cc -M examples/tasks/worker.c',
+  ],
+}
+
 /** The commands of `deploy` are in the guide, and have their own test. */
 const folders = readdirSync(EXAMPLES, { withFileTypes: true }).filter(
   (each) => each.isDirectory() && each.name !== 'deploy',
@@ -52,10 +61,10 @@ async function assertPrints(commands: string, typed: string, lines: string[]): P
 describeNetwork('the commands in the example READMEs', function () {
   this.timeout(180_000)
   for (const { page, commands, typed, lines } of sessions) {
-    const canRun =
-      !page.startsWith('jupyter/') || spawnSync('python3', ['-c', 'import ipykernel']).status === 0
-    itWith('python3-ipykernel', canRun)(`print the output shown in ${page}`, () =>
-      assertPrints(commands, typed, lines),
+    const [need, check] = NEEDS[page] ?? ['shell', 'true']
+    itWith(need, spawnSync('sh', ['-c', check], { cwd: ROOT }).status === 0)(
+      `print the output shown in ${page}`,
+      () => assertPrints(commands, typed, lines),
     )
   }
 

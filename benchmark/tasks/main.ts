@@ -14,8 +14,8 @@ import { chooseWaitMs, LOADS, type LoadName, UNEVEN_TASKS } from './loads.ts'
 const PEER = typeScriptProgram(join(import.meta.dirname, 'peer.ts'))
 const PEERS_FOLDER = join(import.meta.dirname, '../engine')
 const TURN_MS = 400
-/** V8 needs thousands of tasks to optimise the workers. BullMQ would take minutes for them, so it gets the usual warm-up. */
-const LARGE_WARM_UP = 6000
+/** V8 needs thousands of tasks to optimise the workers. BullMQ would take minutes for as many large ones. */
+const LONG_WARM_UP = 6000
 const PUSH_PULL = ['czmq PUSH/PULL', 'zeromq.js PUSH/PULL'] as const
 const POOLS = ['piscina', 'BullMQ'] as const
 
@@ -39,7 +39,6 @@ async function startContestant(name: ContestantName, load: LoadName): Promise<Ru
   await Promise.all(workers.map((worker) => worker.line()))
 
   const { run, pids, stop } = createRunner([source], workers)
-  if (load === 'large' && !server && !settings.smoke) await run(LARGE_WARM_UP)
   return {
     run,
     pids: server ? [...pids, server.pid] : pids,
@@ -88,6 +87,11 @@ const MEASUREMENTS: Record<string, Measurement> = {
   '1 MiB': {
     measure: () => measureRates('large', ['Dispatcher', ...PUSH_PULL, ...POOLS], { warmUp: 100 }),
     columns: { cpu: '1 MiB, µs of CPU' },
+    yardstick: ['cpu', 'zeromq.js PUSH/PULL'],
+  },
+  '1 MiB, warm': {
+    measure: () => measureRates('large', ['Dispatcher', ...PUSH_PULL, 'piscina'], { warmUp: LONG_WARM_UP }),
+    columns: { cpu: 'the same after 6,000 tasks' },
     yardstick: ['cpu', 'zeromq.js PUSH/PULL'],
   },
   'one after another': {

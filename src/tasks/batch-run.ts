@@ -3,7 +3,7 @@ import { isThenable } from '../../packages/shared/src/thenable.ts'
 import { clearTimeout, monotonicTime, setTimeout } from '../common/timers.ts'
 import { takeSnapshot } from './snapshots.ts'
 import { encode, type Payload } from './values.ts'
-import { MAX_BATCH_BYTES, type Order, type Reply, type WireError } from './wire.ts'
+import type { Order, Reply, WireError } from './wire.ts'
 
 /** The second argument of a {@link TaskHandler}. */
 export interface TaskContext {
@@ -18,6 +18,8 @@ export type TaskHandler<Task, Result> = (task: Task, context: TaskContext) => Re
 export interface BatchHost {
   readonly handler: TaskHandler<unknown, unknown>
   readonly isLeaving: boolean
+  /** The size at which a reply ends. */
+  readonly replyBytes: number
   /** Gets a batch's replies. The last one has no `running`. */
   onReply(batch: BatchRun, reply: Reply<Payload>): void
 }
@@ -28,7 +30,7 @@ export class BatchRun {
   readonly #host: BatchHost
   readonly #tasks: readonly unknown[]
   readonly #budget: number
-  readonly #controller = new AbortController()
+  #controller = new AbortController()
   #results: Payload[] = []
   #begunCount = 0
   #bytes = 0
@@ -52,7 +54,7 @@ export class BatchRun {
   /** Never rejects. For as long as the handler is synchronous, so is this method. */
   async run(): Promise<void> {
     const { handler } = this.#host
-    const context = { signal: this.#controller.signal }
+    let context = { signal: this.#controller.signal }
     let error: WireError | undefined
     this.#startedAt = monotonicTime()
 
@@ -62,6 +64,9 @@ export class BatchRun {
         if (isThenable(result)) {
           if (this.#tasks.length > 1) this.#timer ??= this.#startTimer()
           result = await result
+          // The abort of a later task must not reach the listeners of this one, whose result may have been delivered
+          this.#controller = new AbortController()
+          context = { signal: this.#controller.signal }
         }
         goesOn = this.#addResult(encode(result, 'result'))
       }
@@ -85,7 +90,7 @@ export class BatchRun {
   /** Returns whether the next task may begin. */
   #addResult(result: Payload): boolean {
     this.#bytes += result.size
-    const goesOn = this.#hasWork && this.#bytes < MAX_BATCH_BYTES && this.#elapsedMs <= this.#budget
+    const goesOn = this.#hasWork && this.#bytes < this.#host.replyBytes && this.#elapsedMs <= this.#budget
     // The next task may reuse the buffers. The last result is sent at once
     this.#results.push(goesOn ? takeSnapshot(result) : result)
     return goesOn

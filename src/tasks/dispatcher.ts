@@ -71,7 +71,7 @@ export class Dispatcher<Task = unknown, Result = unknown> extends Socket {
     internals(this).receiver.setMetadataFrames(METADATA_FRAMES, 'last')
     internals(this).core.name = 'Dispatcher'
 
-    this.#hub = new Hub(internals(this))
+    this.#hub = new Hub(this)
   }
 
   /**

@@ -3,7 +3,7 @@
 import { CzmqError, type ErrorCode } from '../common/errors.ts'
 import { clearTimeout, monotonicTime, nextTick, setTimeout } from '../common/timers.ts'
 import { warnOncePerMessage } from '../common/warnings.ts'
-import type { Internals } from '../sockets/base/socket.ts'
+import { type Internals, internals, type Socket } from '../sockets/base/socket.ts'
 import { Links } from './links.ts'
 import { Scheduler } from './scheduler.ts'
 import { takeSnapshot } from './snapshots.ts'
@@ -34,9 +34,10 @@ export class Hub {
   #warningTimer: NodeJS.Timeout | undefined
 
   /** Receives until the socket is closed. Only open tasks keep the process alive. */
-  constructor(socket: Internals) {
+  constructor(dispatcher: Socket) {
+    const socket = internals(dispatcher)
     this.#socket = socket
-    this.links = new Links(socket, this.scheduler)
+    this.links = new Links(dispatcher, this.scheduler)
     socket.core.keepsAlive = false
     socket.receiver.consume(this.#onMessages, undefined).then(
       () => this.#fail(createClosedError('EAGAIN', 'was closed before the result arrived')),

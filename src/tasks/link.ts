@@ -1,7 +1,7 @@
 import { Pace } from './pace.ts'
 import type { Task, TaskPeer, TaskPlace } from './task.ts'
 import type { Payload } from './values.ts'
-import type { Order } from './wire.ts'
+import { MAX_BATCH_BYTES, type Order } from './wire.ts'
 
 /** Sends an order over one connection. Returns false if that has ended. */
 export type Send = (order: Order<Payload>) => boolean
@@ -17,6 +17,8 @@ export class Link {
   peer: TaskPeer | null = null
   /** The number of batches that the worker takes at once. */
   slots = 0
+  /** The size at which its batches end. */
+  batchBytes: number = MAX_BATCH_BYTES
   /** A batch that must be answered before the worker gets another one. */
   exclusive: Batch | null = null
   /** The number of losses after which the worker is known to have been alive. */

@@ -2,13 +2,13 @@
 
 import { CzmqError } from '../common/errors.ts'
 import { warnOncePerMessage } from '../common/warnings.ts'
-import type { Internals } from '../sockets/base/socket.ts'
+import { type Internals, internals, type Socket } from '../sockets/base/socket.ts'
 import { CONNECTED_INPROC, DISCONNECTED, isReport } from './connections.ts'
 import type { Link } from './link.ts'
 import type { Scheduler } from './scheduler.ts'
 import { describeWorker, type TaskPeer } from './task.ts'
 import type { Payload } from './values.ts'
-import { FormatError, formatOrder, type Order, parseReply, VersionError } from './wire.ts'
+import { chooseBatchBytes, FormatError, formatOrder, type Order, parseReply, VersionError } from './wire.ts'
 
 /** The properties of a connection that follow the frames of each message. */
 export const METADATA_FRAMES = ['Peer-Address', 'User-Id']
@@ -19,14 +19,16 @@ const MAX_UNREAD_MESSAGES = 100_000
 const END: Order<Payload> = { id: null, tasks: [], end: true }
 
 export class Links {
+  readonly #dispatcher: Socket
   readonly #socket: Internals
   readonly #scheduler: Scheduler
   /** The connections by routing id. A refused peer has none, so its further messages are ignored. */
   readonly #links = new Map<string, Link>()
   readonly #inprocLinks = new WeakSet<Link>()
 
-  constructor(socket: Internals, scheduler: Scheduler) {
-    this.#socket = socket
+  constructor(dispatcher: Socket, scheduler: Scheduler) {
+    this.#dispatcher = dispatcher
+    this.#socket = internals(dispatcher)
     this.#scheduler = scheduler
   }
 
@@ -79,7 +81,8 @@ export class Links {
     // A worker with a routing id of its own may have replaced its old connection
     this.#remove(key)
     const routingId = Buffer.from(key, 'latin1')
-    const link = this.#scheduler.connect((order) => this.#send(routingId, order))
+    const bytes = chooseBatchBytes(this.#dispatcher)
+    const link = this.#scheduler.connect((order) => this.#send(routingId, order), bytes)
     this.#links.set(key, link)
     return link
   }

@@ -8,7 +8,7 @@ import { Crew } from './crew.ts'
 import { Batch, Link, type Send } from './link.ts'
 import { createLossError, createTaskError, type Task, type TaskPeer } from './task.ts'
 import { TaskList } from './task-list.ts'
-import { FormatError, MAX_BATCH_BYTES, PROTOCOL_VERSION, type Reply } from './wire.ts'
+import { FormatError, MAX_BATCH_BYTES, type Order, PROTOCOL_VERSION, type Reply } from './wire.ts'
 
 /** A task fails once this many workers were lost with it, and this many of them had no other task. */
 const MAX_LOSSES = 3
@@ -26,6 +26,8 @@ export interface Arrival {
   readonly peer: TaskPeer
   readonly bytes: number
 }
+
+type Greeting = Pick<Order<never>, 'version' | 'bytes'>
 
 export class Scheduler {
   readonly crew = new Crew()
@@ -77,10 +79,10 @@ export class Scheduler {
     this.#takeBack(tasks)
   }
 
-  /** Greets a new connection. Only a peer that answers the greeting gets tasks. */
-  connect(send: Send): Link {
+  /** Greets a new connection. Only a peer that answers the greeting gets tasks. Its replies end at `bytes`. */
+  connect(send: Send, bytes?: number): Link {
     const link = new Link(send, this.#now())
-    this.#sendBatch(link, [], PROTOCOL_VERSION)
+    this.#sendBatch(link, [], { version: PROTOCOL_VERSION, bytes })
     return link
   }
 
@@ -113,6 +115,7 @@ export class Scheduler {
 
     link.peer ??= peer
     link.slots = reply.slots ?? 1
+    link.batchBytes = Math.min(reply.bytes ?? link.batchBytes, MAX_BATCH_BYTES)
     if (batch) this.#answer(batch, reply, bytes)
     if (reply.end) this.#dismiss(link)
     else this.crew.update(link)
@@ -197,7 +200,7 @@ export class Scheduler {
       // Workers are often lost together. Without this empty batch, one outage could count three times
       else if (link.survivedLosses < this.#losses) link.exclusive = this.#sendBatch(link, [])
       else if (!needsIsolation(suspect)) this.#sendSuspects(link)
-      else if (link.batches.size === 0) link.exclusive = this.#sendBatch(link, this.#take(this.#suspects, 1))
+      else if (link.batches.size === 0) link.exclusive = this.#sendFrom(this.#suspects, link, 1)
       // No worker is idle. They get nothing more until one is
       else return
       this.crew.update(link)
@@ -213,26 +216,26 @@ export class Scheduler {
   /** Batches shrink with the list, so that the last tasks are spread over all workers. */
   #sendWaiting(link: Link): void {
     const share = Math.ceil(this.#waiting.size / (2 * this.crew.slots))
-    this.#sendBatch(link, this.#take(this.#waiting, Math.min(link.pace.batchSize, share)))
+    this.#sendFrom(this.#waiting, link, Math.min(link.pace.batchSize, share))
   }
 
   #sendSuspects(link: Link): void {
-    this.#sendBatch(link, this.#take(this.#suspects, link.pace.isDistant ? DISTANT_SUSPECTS : 1))
+    this.#sendFrom(this.#suspects, link, link.pace.isDistant ? DISTANT_SUSPECTS : 1)
   }
 
-  /** Takes the tasks for a batch: the first one, and as many more as can accompany it. */
-  #take(list: TaskList, most: number): Task[] {
+  /** Sends the first task of a list, and as many more as can accompany it. */
+  #sendFrom(list: TaskList, link: Link, most: number): Batch | null {
     const tasks: Task[] = []
     let bytes = 0
     while (tasks.length < most) {
       const task = this.#findNext(list)
       if (!task) break
       bytes += task.itemBytes
-      if (tasks.length > 0 && (bytes > MAX_BATCH_BYTES || needsIsolation(task))) break
+      if (tasks.length > 0 && (bytes > link.batchBytes || needsIsolation(task))) break
       list.withdraw(task)
       tasks.push(task)
     }
-    return tasks
+    return this.#sendBatch(link, tasks)
   }
 
   /** Returns the first task of a list that its call does not hold, and sets the earlier ones aside. */
@@ -246,7 +249,7 @@ export class Scheduler {
   }
 
   /** Returns null if the connection has ended. */
-  #sendBatch(link: Link, tasks: readonly Task[], version?: number): Batch | null {
+  #sendBatch(link: Link, tasks: readonly Task[], greeting?: Greeting): Batch | null {
     const batch = new Batch(`${this.#idPrefix}.${this.#batchCount++}`, link, tasks)
     batch.sentAt = this.#now()
     batch.losses = this.#losses
@@ -257,7 +260,7 @@ export class Scheduler {
     }
 
     const payloads = tasks.map((task) => task.payload)
-    if (link.send({ id: batch.id, version, budget: link.pace.budgetMs, tasks: payloads })) return batch
+    if (link.send({ id: batch.id, ...greeting, budget: link.pace.budgetMs, tasks: payloads })) return batch
 
     // The worker's earlier replies may still be unread, so only `disconnect` repeats its other batches
     link.batches.delete(batch.id)

@@ -7,7 +7,16 @@ import { endSocket } from '../sockets/mixins/ending.ts'
 import { type BatchHost, BatchRun, type TaskHandler } from './batch-run.ts'
 import { DISCONNECTED, isReport } from './connections.ts'
 import type { Payload } from './values.ts'
-import { FormatError, formatReply, type Order, PROTOCOL_VERSION, parseOrder, type Reply } from './wire.ts'
+import {
+  chooseBatchBytes,
+  FormatError,
+  formatReply,
+  MAX_BATCH_BYTES,
+  type Order,
+  PROTOCOL_VERSION,
+  parseOrder,
+  type Reply,
+} from './wire.ts'
 
 /** After work of this duration, the next batch waits until the listeners of signals have run. */
 const LONG_WORK_MS = 5
@@ -15,6 +24,7 @@ const LONG_WORK_MS = 5
 export class Service implements BatchHost {
   readonly handler: TaskHandler<unknown, unknown>
   isLeaving = false
+  replyBytes: number = MAX_BATCH_BYTES
   readonly #socket: Socket
   readonly #concurrency: number
   /**
@@ -100,7 +110,7 @@ export class Service implements BatchHost {
     if (end) this.#socket.close()
     else if (cancel !== undefined) this.#batches.find((batch) => batch.id === cancel)?.abort()
     else if (id === null) return
-    else if (version !== undefined) this.#onGreeting(id)
+    else if (version !== undefined) this.#onGreeting(id, order.bytes)
     else if (order.tasks.length === 0) this.#send({ id, results: [], time: 0 })
     else {
       const batch = new BatchRun(this, id, order)
@@ -109,11 +119,12 @@ export class Service implements BatchHost {
     }
   }
 
-  #onGreeting(id: string): void {
+  #onGreeting(id: string, replyBytes = MAX_BATCH_BYTES): void {
     // With `immediate`, libzmq does not report the end of the previous connection
     this.#abandon()
     this.#isConnected = true
-    this.#send({ id, results: [], time: 0, version: PROTOCOL_VERSION })
+    this.replyBytes = Math.min(replyBytes, MAX_BATCH_BYTES)
+    this.#send({ id, results: [], time: 0, version: PROTOCOL_VERSION, bytes: chooseBatchBytes(this.#socket) })
   }
 
   /** Aborts the batches of a connection that has ended, because no dispatcher expects their results. */

@@ -9,6 +9,8 @@ export const PROTOCOL_VERSION = 1
 export const MAX_SLOTS = 1000
 /** A batch, and its reply, ends once it has this many bytes. */
 export const MAX_BATCH_BYTES = 256 * 1024
+/** A character can have three bytes, and a reply ends only after the result that has filled it. */
+const BATCHES_PER_MESSAGE_LIMIT = 8
 
 /** An error as it travels. */
 export interface WireError {
@@ -26,6 +28,8 @@ export interface Order<Value> {
   readonly budget?: number | undefined
   /** Only the greeting has a version. It is the empty batch with which each connection begins. */
   readonly version?: number | undefined
+  /** In the greeting, the size at which a reply must end. */
+  readonly bytes?: number | undefined
   /** The id of a batch whose results are no longer needed. */
   readonly cancel?: string | undefined
   /** Whether the worker is to exit. */
@@ -50,6 +54,8 @@ export interface Reply<Value> {
   /** Whether the worker leaves, and has begun none of the batches that it has not answered. */
   readonly end?: boolean | undefined
   readonly version?: number | undefined
+  /** The size at which the worker's batches must end from now on. */
+  readonly bytes?: number | undefined
 }
 
 /** What a message's key must be, and the words for that. */
@@ -58,7 +64,7 @@ type Rule = readonly [isValid: (value: unknown) => boolean, expected: string]
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 const isText = (value: unknown): boolean => typeof value === 'string'
-const isDuration = (value: unknown): boolean => Number.isFinite(value) && Number(value) >= 0
+const isAmount = (value: unknown): boolean => Number.isFinite(value) && Number(value) >= 0
 const isSlotCount = (value: unknown): boolean =>
   Number.isInteger(value) && Number(value) >= 0 && Number(value) <= MAX_SLOTS
 const isWireError = (value: unknown): boolean =>
@@ -68,7 +74,8 @@ const isWireError = (value: unknown): boolean =>
 
 const TEXT: Rule = [isText, 'a string']
 const FLAG: Rule = [(value) => typeof value === 'boolean', 'a boolean']
-const DURATION: Rule = [isDuration, 'a number of milliseconds']
+const DURATION: Rule = [isAmount, 'a number of milliseconds']
+const SIZE: Rule = [isAmount, 'a number of bytes']
 const SLOTS: Rule = [isSlotCount, `an integer from 0 to ${MAX_SLOTS}`]
 const ERROR: Rule = [isWireError, 'an object with the strings name, message, code and stack']
 
@@ -77,6 +84,12 @@ export class FormatError extends Error {}
 
 /** Thrown for a message of another version, whose other keys may mean anything. */
 export class VersionError extends FormatError {}
+
+/** Returns the `bytes` that keep small tasks or results from exceeding a socket's limit together, if it needs any. */
+export function chooseBatchBytes({ maxMessageSize }: { maxMessageSize: number }): number | undefined {
+  const bytes = Math.floor(maxMessageSize / BATCHES_PER_MESSAGE_LIMIT)
+  return bytes >= 0 && bytes < MAX_BATCH_BYTES ? bytes : undefined
+}
 
 export function formatOrder({ tasks, ...fields }: Order<Payload>): (string | Uint8Array)[] {
   return format(fields, 'tasks', tasks)
@@ -100,6 +113,7 @@ export function parseOrder(frames: readonly Buffer[]): Order<unknown> {
     tasks: message.tasks,
     budget: check(message.budget, 'budget', DURATION),
     version: message.version === PROTOCOL_VERSION ? PROTOCOL_VERSION : undefined,
+    bytes: check(message.bytes, 'bytes', SIZE),
     cancel: check(message.cancel, 'cancel', TEXT),
     end: check(message.end, 'end', FLAG),
     error: check(message.error, 'error', ERROR),
@@ -117,6 +131,7 @@ export function parseReply(frames: readonly Buffer[]): Reply<unknown> {
     running: check(message.running, 'running', FLAG),
     time: check(message.time, 'time', DURATION),
     slots: check(message.slots, 'slots', SLOTS),
+    bytes: check(message.bytes, 'bytes', SIZE),
     end: check(message.end, 'end', FLAG),
   }
 }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { Dispatcher } from '../../src/index.ts'
+import { Dispatcher, TaskWorker } from '../../src/index.ts'
 import { Forwarder } from '../helpers/forwarder.ts'
 import { describePatched } from '../helpers/patched.ts'
 import { collectWarnings } from '../helpers/warnings.ts'
@@ -9,6 +9,7 @@ import { Bed, echo, RawWorker, range } from './bed.ts'
 const INVALID_REPLIES: [text: string, problem: RegExp][] = [
   ['', /is not a JSON object/],
   ['{"results":[1]}', /has no "id"/],
+  ['{"id":ID,"results":[1],"bytes":-1}', /"bytes" that is not a number of bytes/],
   ['{"id":ID}', /has no array "results"/],
   ['{"id":ID,"results":[1,2]}', /answers 2 tasks, although its batch has 1/],
   ['{"id":ID,"results":[{"$bytes":0}]}', /refers to a frame/],
@@ -112,6 +113,21 @@ describePatched('a Dispatcher with bad peers', () => {
       link.close()
     }
   })
+
+  for (const side of ['dispatcher', 'worker'])
+    it(`keeps batches of small values below the ${side}'s maxMessageSize`, async () => {
+      const limitOf = (name: string) => ({ maxMessageSize: name === side ? 10_000 : -1 })
+      await using bed = new Bed<string, string>(undefined, new Dispatcher(limitOf('dispatcher')))
+      const items = range(500).map((n) => `${n}`.padEnd(300, '€'))
+      const started: string[] = []
+      const record = (item: string): string => {
+        started.push(item)
+        return item
+      }
+      const { serving } = bed.serve(record, {}, new TaskWorker(limitOf('worker')))
+      assert.deepEqual(await Promise.race([Array.fromAsync(bed.tasks.map(items)), serving]), items)
+      assert.deepEqual(started, items)
+    })
 
   it('fails only the task whose result exceeds maxMessageSize', async () => {
     await using bed = new Bed<number, string>(undefined, new Dispatcher({ maxMessageSize: 10_000 }))

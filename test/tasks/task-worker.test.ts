@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { Dispatcher, Router, TaskWorker } from '../../src/index.ts'
 import { describePatched } from '../helpers/patched.ts'
 import { until } from '../helpers/until.ts'
@@ -28,6 +29,22 @@ async function openByHand(handler: Parameters<TaskWorker['serve']>[0]) {
 }
 
 describePatched('TaskWorker', () => {
+  it('aborts only the running task of a batch, and not the finished ones', async () => {
+    const aborted: unknown[] = []
+    using peer = await openByHand(async (task, { signal }) => {
+      signal.addEventListener('abort', () => aborted.push(task))
+      if (task === 'slow') await once(signal, 'abort')
+      return task
+    })
+    await peer.greet()
+    await peer.send({ id: 'batch', budget: 60_000, tasks: ['quick', 'slow'] })
+    await peer.send({ id: 'probe', tasks: [] })
+    await peer.receive()
+    await peer.send({ id: null, tasks: [], cancel: 'batch' })
+    await peer.receive()
+    assert.deepEqual(aborted, ['slow'])
+  })
+
   it('finishes the tasks that it has begun at its signal, and returns the others', async () => {
     await using bed = new Bed<number, number>()
     const [gate, stop] = [new Gate<number>(), new AbortController()]

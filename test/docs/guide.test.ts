@@ -114,7 +114,11 @@ describe('the check of the guide', function () {
       for (const [name, content] of files) writeFileSync(join(folder, name), substituted(content))
       writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
       installCommands(folder)
-      const output = execFileSync('bash', ['-c', substituted(text)], { cwd: folder, encoding: 'utf8', timeout: 240_000 })
+      const output = execFileSync('bash', ['-c', substituted(text)], {
+        cwd: folder,
+        encoding: 'utf8',
+        timeout: 240_000,
+      })
       assert.ok(matchesExpected(output.trim(), note.slice('runs: '.length)), output)
     })
   }

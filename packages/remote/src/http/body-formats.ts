@@ -31,13 +31,12 @@ export type Body = JsonBody | FormBody | UploadBody
 /**
  * Parses a body into arguments.
  *
- * @param header - The Content-Type header. Without it, the body is JSON if it has arguments in that format.
+ * @param header - The Content-Type header. Without it, the method decides whether the body is an upload or JSON.
  * @returns Null for an empty body that is not an upload. The arguments are then taken from the query.
  * @throws {@link HttpFailure} (rejects with) 400, 415.
  */
 export async function parseBody(bytes: Buffer, header: string | undefined): Promise<Body | null> {
-  if (header === undefined)
-    return bytes.length === 0 ? null : (tryParseJson(bytes) ?? { kind: 'upload', bytes, type: undefined })
+  if (header === undefined) return bytes.length === 0 ? null : { kind: 'upload', bytes, type: undefined }
 
   const { type, charset } = parseContentType(header)
   if (type === 'multipart/form-data') return parseMultipart(bytes, header)

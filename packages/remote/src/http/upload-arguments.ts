@@ -32,6 +32,8 @@ const AMBIGUOUS_TYPES: ReadonlySet<string | undefined> = new Set([
 export function convertUpload(body: UploadBody, target: UploadTarget): Arguments {
   const { bytes, type } = body
   const { method, query } = target
+  const json = type === undefined ? tryParseJson(bytes) : undefined
+  if (json && !isJsonFile(json.args, target)) return json.args
   // Without a description, the name is an attribute's, or the service will refuse it
   if (!method) return [bytes]
 
@@ -53,6 +55,27 @@ export function convertUpload(body: UploadBody, target: UploadTarget): Arguments
   return isComplete ? [bytes] : { [name]: bytes }
 }
 
+/** Whether JSON without a type is a file: the query has the other arguments, and the JSON does not complete them. */
+function isJsonFile(args: Arguments, { method, query }: UploadTarget): boolean {
+  if (!method || method.raw) return false
+  const names = parametersOf(method).map((each) => each.name)
+  const upload = findUploadParameter(method, names, query)
+  if (upload === undefined || !isMeantForBytes(method, upload)) return false
+
+  const keys = Array.isArray(args) ? names.slice(0, args.length) : Object.keys(args)
+  const completesQuery = keys.includes(upload) && keys.every((key) => names.includes(key) && !query.has(key))
+  return (
+    !completesQuery &&
+    !query.has(upload) &&
+    names.some((name) => query.has(name)) &&
+    !isOptional(method, upload)
+  )
+}
+
+function isOptional(method: MethodDescription, name: string): boolean {
+  return parametersOf(method).some((each) => each.name === name && each.optional)
+}
+
 /** Whether a body of an ambiguous type is an upload for a parameter, and not arguments in the wrong format. */
 function isClearlyUpload(
   { bytes, type }: UploadBody,
@@ -64,9 +87,7 @@ function isClearlyUpload(
   if (isMeantForBytes(method, name)) return true
 
   // An optional parameter may be a flag such as `force`, for which any Buffer is true
-  const parameters = parametersOf(method)
-  const isRequired = parameters.some((each) => each.name === name && !each.optional)
-  return isRequired && parameters.some((each) => query.has(each.name))
+  return !isOptional(method, name) && parametersOf(method).some((each) => query.has(each.name))
 }
 
 /**

@@ -138,6 +138,13 @@ describe('an upload through the HTTP gateway', () => {
     assert.deepEqual(await post('save', formOf(['data', fileOf('application/json', '[1]')])), ['<[1]>'])
   })
 
+  it('can be a JSON file without a type, if the query has the other arguments', async () => {
+    for (const content of ['["other","x"]', '[]', '{"a":1}', '{"name":"b","data":1}'])
+      assert.deepEqual(await post('store?name=a', fileOf('', content)), ['a', `<${content}>`])
+    assert.deepEqual(await post('store?name=a', fileOf('', '{"data":1}')), ['a', 1])
+    assert.deepEqual(await post('store', fileOf('', '["b",1]')), ['b', 1])
+  })
+
   it('is refused by a method without a parameter for bytes', async () => {
     for (const path of ['flush', 'rename']) await assertRefused(path, fileOf('image/png'), /^415 /)
     await assertRefused('save', fileOf('multipart/mixed'), /^415 /)

@@ -44,6 +44,10 @@ async function assertPrints(commands: string, typed: string, lines: string[]): P
   const ended = once(shell, 'close')
   shell.stdin.write(`${typed}\n`)
   let printed = ''
+  let errors = ''
+  shell.stderr.setEncoding('utf8').on('data', (text: string) => {
+    errors += text
+  })
   const missing = () =>
     lines.filter((line) => !printed.split('\n').some((each) => matchesExpected(each, line)))
   try {
@@ -51,7 +55,7 @@ async function assertPrints(commands: string, typed: string, lines: string[]): P
       printed += text
       if (missing().length === 0) return
     }
-    assert.deepEqual(missing(), [], printed)
+    assert.deepEqual(missing(), [], printed + errors)
   } finally {
     if (shell.pid !== undefined) process.kill(-shell.pid, 'SIGKILL')
     await ended

@@ -59,8 +59,8 @@ function assertRefusedOrValid(frames: Buffer[]): void {
 }
 
 describe('the wire format of tasks', () => {
-  it('carries any values unchanged, in both directions', () => {
-    fc.assert(
+  it('carries any values unchanged, in both directions', async () => {
+    await fc.assert(
       fc.property(fc.array(values, { maxLength: 4 }), (list) => {
         const payloads = list.map((each) => encode(each, 'task'))
         assert.deepEqual(parseOrder(toBuffers(formatOrder({ id: 'a', tasks: payloads }))).tasks, list)
@@ -70,7 +70,7 @@ describe('the wire format of tasks', () => {
     )
   })
 
-  it('refuses or understands a reply with any keys', () => {
+  it('refuses or understands a reply with any keys', async () => {
     const reference = fc.record({
       $bytes: fc.oneof(fc.integer({ min: -1, max: 2 }), fc.constantFrom('length', 0.5, null)),
     })
@@ -84,7 +84,7 @@ describe('the wire format of tasks', () => {
     }
     const keys = fc.constantFrom('slots', 'time', 'running', 'end', 'error', 'version', 'unknown')
     const frames = fc.array(fc.uint8Array({ maxLength: 2 }), { maxLength: 2 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.record(model), keys, anything, frames, (reply, key, value, more) =>
         assertRefusedOrValid(toBuffers([JSON.stringify({ ...reply, [key]: value }), ...more])),
       ),
@@ -92,8 +92,8 @@ describe('the wire format of tasks', () => {
     )
   })
 
-  it('refuses or understands a reply that is damaged or cut', () => {
-    fc.assert(
+  it('refuses or understands a reply that is damaged or cut', async () => {
+    await fc.assert(
       fc.property(values, fc.nat(), fc.nat(255), fc.boolean(), (value, place, byte, isCut) => {
         const reply = { id: 'a', results: [encode(value, 'result')], slots: 100, time: 1 }
         const [head = Buffer.alloc(0), ...frames] = toBuffers(formatReply(reply))

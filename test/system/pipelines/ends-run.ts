@@ -61,7 +61,8 @@ export class EndsRun {
     const sending = Promise.all(senders.map((each, index) => settle(this.#send(each, index))))
     const receiving = receivers.map((each, index) => settle(this.#receive(each, index)))
     // `drain` passes no failure upstream, and a sender may wait for a receiver that has failed before it came
-    for (const each of receiving) void each.then((outcome) => outcome === 'ended' ? undefined : this.#stopSenders())
+    for (const each of receiving)
+      void each.then((outcome) => (outcome === 'ended' ? undefined : this.#stopSenders()))
     const loops = await Promise.all(receiving)
     if (senders.some(({ fate }) => fate !== 'end')) this.#stop.abort()
     return { loops, ends: await sending, received: this.#received }

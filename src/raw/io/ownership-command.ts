@@ -1,5 +1,6 @@
 import { POLLIN } from '../generated/constants.ts'
 import type { Pointer } from '../types.ts'
+import { isPatched } from './libzmq-build.ts'
 import { poll } from './poll.ts'
 import { descriptorOf, eventsOf } from './socket-state.ts'
 
@@ -11,7 +12,7 @@ const MAX_WAIT_MS = 100
 
 /**
  * Makes a socket take ownership of the listener or connection that `zmq_bind` or `zmq_connect` has just
- * created. libzmq transfers the ownership with an internal command to the socket. Until the socket has
+ * created. An unpatched libzmq transfers the ownership with an internal command to the socket. Until the socket has
  * processed that command, `zmq_unbind` and `zmq_disconnect` ignore the endpoint, and the port stays in use
  * until the socket is closed (`own.cpp:116` in 4.3.4).
  *
@@ -21,7 +22,7 @@ const MAX_WAIT_MS = 100
  * commands.
  */
 export function takeOwnership(socket: Pointer, address: string): void {
-  if (address.startsWith('inproc:')) return
+  if (isPatched() || address.startsWith('inproc:')) return
   const fd = descriptorOf(socket)
   if (fd === -1) return
   poll([{ socket: null, fd, events: POLLIN, revents: 0 }], MAX_WAIT_MS)

@@ -1,8 +1,8 @@
 import { CzmqError } from '../common/errors.ts'
+import type { Endpoint } from '../raw/records/endpoints.ts'
 import { SocketField } from '../raw/records/socket-record.ts'
 import type { Pointer } from '../raw/types.ts'
 import { endpointsOf } from './endpoint-security.ts'
-import type { SecuredEndpoint } from './missed-restrictions.ts'
 
 /**
  * The ZAP domains of the sockets that `curveServer` has set up. Another CURVE server must not have such a
@@ -53,16 +53,16 @@ export function refuseUsedName(context: Pointer, name: string): void {
  *
  * @throws {@link CzmqError} `EINVAL`
  */
-export function refuseReservedName(context: Pointer, endpoint: SecuredEndpoint): void {
+export function refuseReservedName(context: Pointer, endpoint: Endpoint): void {
   if (isCurveServer(endpoint) && socketCounts.has(toKey(context, endpoint.domain)))
     throw createSharedNameError(endpoint)
 }
 
-function isCurveServer({ mechanism, isServer }: SecuredEndpoint): boolean {
+function isCurveServer({ mechanism, isServer }: Endpoint): boolean {
   return mechanism === 'CURVE' && isServer
 }
 
-function createSharedNameError({ address, domain }: SecuredEndpoint): CzmqError {
+function createSharedNameError({ address, domain }: Endpoint): CzmqError {
   return new CzmqError(
     'EINVAL',
     `EINVAL: the CURVE server at ${address} and a socket of curveServer would share the zapDomain ${JSON.stringify(domain)}, but not their allowed clients. Call curveServer for each socket, or choose another zapDomain`,

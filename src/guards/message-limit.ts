@@ -19,7 +19,7 @@ import {
 } from '../raw/generated/constants.ts'
 import { readInt64, readInteger, writeInt64 } from '../raw/io/socket-option-access.ts'
 import { preserveErrno } from '../raw/library/errno.ts'
-import { isServer } from '../raw/records/zap-servers.ts'
+import { readZapOptions } from '../raw/records/zap-servers.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
@@ -86,7 +86,7 @@ function getHandshakeSize(socket: Pointer): number {
   const sizes = HANDSHAKE_BYTES[mechanism]
   if (!sizes || type === STREAM) return 0
   const properties = PROPERTY_BYTES[type] ?? DEFAULT_PROPERTY_BYTES
-  if (isServer(socket)) return sizes.server + properties
+  if (readZapOptions(socket).isServer) return sizes.server + properties
   return Math.max(sizes.client + properties, mechanism === CURVE ? CURVE_WELCOME_BYTES : 0)
 }
 

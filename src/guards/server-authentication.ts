@@ -1,7 +1,7 @@
 import { invalidValue } from '../common/errors.ts'
-import { ZAP_DOMAIN, ZAP_ENFORCE_DOMAIN } from '../raw/generated/constants.ts'
-import { readInteger, readText } from '../raw/io/socket-option-access.ts'
-import { isServer } from '../raw/records/zap-servers.ts'
+import { ZAP_ENFORCE_DOMAIN } from '../raw/generated/constants.ts'
+import { readInteger } from '../raw/io/socket-option-access.ts'
+import { readZapOptions } from '../raw/records/zap-servers.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
@@ -11,8 +11,9 @@ import type { Pointer } from '../raw/types.ts'
  * @throws TypeError `ERR_INVALID_ARG_VALUE`
  */
 export function refuseServerWithoutDomain(socket: Pointer): void {
-  if (readInteger(socket, ZAP_ENFORCE_DOMAIN) !== 1 || !isServer(socket)) return
-  if (readText(socket, ZAP_DOMAIN) !== '') return
+  if (readInteger(socket, ZAP_ENFORCE_DOMAIN) !== 1) return
+  const { isServer, domain } = readZapOptions(socket)
+  if (!isServer || domain !== '') return
   throw invalidValue(
     'zapDomain',
     'must be set because zapEnforceDomain is set. Without a domain, libzmq would skip the authenticator',

@@ -2,6 +2,7 @@
 
 import { CzmqError } from '../common/errors.ts'
 import { warnOncePerMessage } from '../common/warnings.ts'
+import { attachments } from '../raw/records/endpoints.ts'
 import { type Internals, internals, type Socket } from '../sockets/base/socket.ts'
 import { CONNECTED_INPROC, DISCONNECTED, isReport } from './connections.ts'
 import type { Link } from './link.ts'
@@ -61,7 +62,7 @@ export class Links {
 
   /** Ends the workers that cannot wait for the next dispatcher, because `inproc://` does not reconnect. */
   endInproc(): void {
-    if (!this.#socket.usesInproc) return
+    if (!attachments.get(this.#socket.core.pointer)?.usesInproc) return
     this.#handleUnread()
     for (const link of this.#links.values()) if (this.#inprocLinks.has(link)) link.send(END)
   }

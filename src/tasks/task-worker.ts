@@ -2,7 +2,7 @@ import { onAbort } from '../../packages/shared/src/abort-signals.ts'
 import { integer } from '../common/arguments.ts'
 import { CzmqError, invalidType } from '../common/errors.ts'
 import { checkOptionNames } from '../common/options.ts'
-import { internals, Socket } from '../sockets/base/socket.ts'
+import { internals, isAttached, Socket } from '../sockets/base/socket.ts'
 import { requirePatches } from '../sockets/io/polling.ts'
 import { checkAbortedOptions } from '../sockets/io/waiting.ts'
 import { defineOptions } from '../sockets/mixins/properties.ts'
@@ -70,11 +70,10 @@ export class TaskWorker<Task = unknown, Result = unknown> extends Socket {
    * @throws {@link CzmqError} `EISCONN` at the second call.
    */
   override connect(address: string, ...extra: []): void {
-    const { endpointCount, sender } = internals(this)
-    if (endpointCount > 0 && !this.closed)
+    if (isAttached(this))
       throw new CzmqError('EISCONN', 'EISCONN: a TaskWorker serves one dispatcher. Create a worker for each')
     super.connect(address, ...extra)
-    if (address.startsWith('inproc://')) sender.trySend(CONNECTED_INPROC)
+    if (address.startsWith('inproc://')) internals(this).sender.trySend(CONNECTED_INPROC)
   }
 
   /**

@@ -6,7 +6,8 @@
 import { DISH, PAIR, PULL, PUSH, REQ, SCATTER, SUB, XSUB } from '../generated/constants.ts'
 import { isPatched } from '../io/libzmq-build.ts'
 import { typeOf } from '../io/socket-state.ts'
-import { isBoundHere } from '../records/own-peers.ts'
+import type { Attachment } from '../records/endpoints.ts'
+import { countOwnPeers } from '../records/own-peers.ts'
 import { zapServerOf } from '../records/zap-servers.ts'
 import type { Pointer } from '../types.ts'
 
@@ -34,18 +35,14 @@ const TYPES_WITHOUT_LINGER: readonly number[] = [REQ, SUB, XSUB, PULL, DISH]
 /** These types expect no reply, and so would not notice a loss. They wait for a peer to start. */
 const PATIENT_TYPES: readonly number[] = [PUSH, SCATTER, PAIR]
 
-/**
- * Returns the default linger of a socket that uses the network.
- *
- * @param addresses - The addresses to which the socket has connected.
- */
-export function findDefaultLinger(socket: Pointer, addresses: ReadonlySet<string>): Linger {
+/** Returns the default linger of a socket that uses the network. */
+export function findDefaultLinger(socket: Pointer, attachment: Attachment): Linger {
   const type = typeOf(socket)
   // If its authenticator ends first, an unpatched libzmq would give a server's messages to any peer
-  const isUnsafe = !isPatched() && addresses.size > 0 && zapServerOf(socket) !== null
+  const isUnsafe = !isPatched() && attachment.hasConnected && zapServerOf(socket) !== null
   if (isUnsafe || TYPES_WITHOUT_LINGER.includes(type)) return { milliseconds: 0, mode: LINGER_MODES.chosen }
 
-  const hasOnlyOwnPeers = addresses.size > 0 && [...addresses].every(isBoundHere)
+  const hasOnlyOwnPeers = attachment.hasConnected && countOwnPeers(attachment) > 0
   if (PATIENT_TYPES.includes(type) && !hasOnlyOwnPeers)
     return { milliseconds: DEFAULT_LINGER_MS, mode: LINGER_MODES.waitsForNewPeer }
   const milliseconds = isPatched() ? DEFAULT_LINGER_MS : UNPATCHED_LINGER_MS

@@ -6,7 +6,8 @@ import { LINGER } from '../generated/constants.ts'
 import { ENDING_MODE, isPatched, LINGER_MODE } from '../io/libzmq-build.ts'
 import { readInteger, writeInteger } from '../io/socket-option-access.ts'
 import { addon } from '../library/addon.ts'
-import { attachmentOf, markLingerAsChosen } from '../records/attachments.ts'
+import { markLingerAsChosen } from '../records/attachments.ts'
+import { attachmentOf, attachments } from '../records/endpoints.ts'
 import { tellOwnPeers } from '../records/own-peers.ts'
 import { SocketField } from '../records/socket-record.ts'
 import type { Pointer } from '../types.ts'
@@ -38,8 +39,6 @@ interface LingerState {
   /** Whether the first value comes from `zsys.setLinger`. */
   readonly hasZsysLinger: boolean
   hasOwnLinger: boolean
-  /** The network addresses to which it has connected; null until it binds or connects one. */
-  addresses: Set<string> | null
 }
 
 /** What the program has set for the global context. Later workers inherit it. */
@@ -51,7 +50,6 @@ interface GlobalSettings {
 }
 
 const ENVIRONMENT_KEY = 'czmq:global-linger'
-const MAX_ADDRESSES = 1000
 
 const states = new SocketField<LingerState>()
 
@@ -62,7 +60,7 @@ function getGlobalSettings(): GlobalSettings {
 /** Records a linger that the program has set for the global context. */
 export function noteGlobalLinger(change: GlobalSettings): void {
   setEnvironmentData(ENVIRONMENT_KEY, { ...getGlobalSettings(), ...change })
-  for (const [socket, state] of states.entries()) planWorkerCleanup(socket, state)
+  for (const [socket] of states.entries()) planWorkerCleanup(socket)
 }
 
 /**
@@ -76,14 +74,12 @@ export function registerSocket(socket: Pointer, context: LingerContext | null, p
   const initialLinger = readInteger(socket, LINGER) ?? 0
   const isSetInZsys = getGlobalSettings().isSetInZsys === true || process.env.ZSYS_LINGER !== undefined
   const hasZsysLinger = context === null && (initialLinger !== 0 || isSetInZsys)
-  states.set(socket, {
-    pointer,
-    context,
-    initialLinger,
-    hasZsysLinger,
-    hasOwnLinger: false,
-    addresses: null,
-  })
+  states.set(socket, { pointer, context, initialLinger, hasZsysLinger, hasOwnLinger: false })
+}
+
+/** Whether this thread has opened a socket, and chooses its linger here. */
+export function isRegistered(socket: Pointer): boolean {
+  return states.has(socket)
 }
 
 /** Records that the program has set a socket's linger. */
@@ -91,22 +87,16 @@ export function noteOwnLinger(socket: Pointer): void {
   const state = states.get(socket)
   if (!state) return
   state.hasOwnLinger = true
-  planWorkerCleanup(socket, state)
+  planWorkerCleanup(socket)
 }
 
-/** Records an endpoint that a socket has bound or connected. */
-export function noteLingerEndpoint(socket: Pointer, action: 'bind' | 'connect', endpoint: string): void {
-  if (endpoint.startsWith('inproc:')) return
-  const state = states.get(socket)
-  if (!state) return
-  state.addresses ??= new Set()
-  if (action === 'connect' && state.addresses.size < MAX_ADDRESSES) state.addresses.add(endpoint)
-  planWorkerCleanup(socket, state)
+function usesNetwork(socket: Pointer): boolean {
+  return Boolean(attachments.get(socket)?.history.length)
 }
 
 function chooseLinger(socket: Pointer, state: LingerState): Linger {
   const milliseconds = findChosenLinger(socket, state)
-  if (milliseconds === null && state.addresses) return findDefaultLinger(socket, state.addresses)
+  if (milliseconds === null && usesNetwork(socket)) return findDefaultLinger(socket, attachmentOf(socket))
   return { milliseconds: milliseconds ?? 0, mode: LINGER_MODES.chosen }
 }
 
@@ -121,8 +111,9 @@ function findChosenLinger(socket: Pointer, state: LingerState): number | null {
 }
 
 /** Tells the addon how to close the socket if this worker is terminated. */
-function planWorkerCleanup(socket: Pointer, state: LingerState): void {
-  if (isMainThread || !state.addresses) return
+export function planWorkerCleanup(socket: Pointer): void {
+  const state = isMainThread ? undefined : states.get(socket)
+  if (!state || !usesNetwork(socket)) return
   const { milliseconds, mode } = chooseLinger(socket, state)
   setTrackedLinger([state.pointer], milliseconds, isPatched() ? mode : LINGER_MODES.chosen)
 
@@ -164,7 +155,7 @@ export function applyLinger(socket: Pointer): boolean {
   limitLingerBeforeClose(socket)
   if (writeInteger(socket, LINGER, milliseconds) !== 0) return true
   if (milliseconds < 0) markLingerAsChosen(socket)
-  if (state.addresses && milliseconds !== 0)
+  if (usesNetwork(socket) && milliseconds !== 0)
     noteLingering(state.context?.lingerEnds ?? getGlobalLingerEnds(), linger)
   if (isPatched()) writeInteger(socket, LINGER_MODE, mode)
   if (mode === LINGER_MODES.chosen) return true

@@ -5,29 +5,11 @@ import { releaseEndedPipes, typeOf } from '../io/socket-state.ts'
 import { addon } from '../library/addon.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
+import { type Attachment, attachments } from './endpoints.ts'
 import { finishFrameLimit } from './oversized-frames.ts'
-import { notePlace, parsePlace, tellOwnPeers } from './own-peers.ts'
-import { SocketField } from './socket-record.ts'
+import { parsePlace, tellOwnPeers } from './own-peers.ts'
 
-/** Tracks sockets that were bound, connected or monitored, and prepares them for closing. */
-
-/** The state of an open socket that was bound, connected or monitored. */
-export interface Attachment {
-  /**
-   * The socket's endpoints, in the format of `native/threads/delivery-inference.c`: `>port` if it connects,
-   * `<port` if it binds, or an IPC path.
-   */
-  readonly endpoints: Set<string>
-  /** The total number of times that the socket has been bound or connected. */
-  count: number
-  hasConnected: boolean
-  usesInproc: boolean
-  /** Whether the addon has monitored the socket's handshakes. */
-  isWatched: boolean
-  /** Whether it is being closed with the default linger of the namespaces. */
-  hasDefaultLinger: boolean
-  beforeClose: (() => void) | null
-}
+/** Prepares sockets that were bound, connected or monitored for closing. */
 
 /**
  * The socket types whose connections are not kept open after closing to finish delivering messages. PULL, SUB
@@ -38,37 +20,7 @@ const TYPES_WITHOUT_DELIVERY: readonly number[] = [PULL, SUB, DISH, STREAM]
 /** The longest finite linger, about 25 days. */
 const MAX_LINGER_MS = 2 ** 31 - 1
 
-const attachments = new SocketField<Attachment>()
 let cachedMustInferLinger: boolean | undefined
-
-/** Returns a socket's attachment. The socket must be closed by the functions of `worker-cleanup.ts`. */
-export function attachmentOf(socket: Pointer): Attachment {
-  return attachments.getOrInsertComputed(socket, () => ({
-    endpoints: new Set(),
-    count: 0,
-    hasConnected: false,
-    usesInproc: false,
-    isWatched: false,
-    hasDefaultLinger: false,
-    beforeClose: null,
-  }))
-}
-
-/** Records an endpoint that a socket was bound or connected to. */
-export function noteEndpoint(socket: Pointer, action: 'bind' | 'connect', endpoint: string): void {
-  const attachment = attachmentOf(socket)
-  attachment.count++
-  if (endpoint.startsWith('inproc:')) {
-    attachment.usesInproc = true
-    return
-  }
-  attachment.hasConnected ||= action === 'connect'
-  notePlace(socket, action, endpoint)
-  if (!mustInferLinger()) return
-  const { path, port } = parsePlace(endpoint)
-  if (path !== undefined) attachment.endpoints.add(path)
-  if (port !== undefined) attachment.endpoints.add(`${action === 'connect' ? '>' : '<'}${Number(port)}`)
-}
 
 /**
  * Whether the addon must work out a connection's linger from its port or path. Only a patched libzmq passes
@@ -98,32 +50,37 @@ export function markLingerAsChosen(socket: Pointer): void {
 export function prepareClose(socket: Pointer, handshake: 'defer' | 'wait'): boolean {
   const attachment = attachments.get(socket)
   if (!attachment) return true
+  // Defer the warning, because no listener may run in the middle of a cleanup
+  if (attachment.origin === 'function') attachment.pendingWarning?.({ isDeferred: true })
+  attachment.pendingWarning = null
+
   attachment.beforeClose?.()
   finishFrameLimit(socket)
   tellOwnPeers(socket)
-  if (attachment.hasConnected || attachment.endpoints.size > 0) prepareDelivery(socket, attachment)
+  if (attachment.hasConnected || (attachment.history.length > 0 && mustInferLinger()))
+    prepareDelivery(socket, attachment)
   if (!attachment.isWatched) return true
-  return !addon()?.closeWatched(socket, Number(handshake === 'defer'), Number(hasOnePeer(attachment)))
+  return !addon()?.closeWatched(socket, Number(handshake === 'defer'), Number(attachment.hasOnePeer))
 }
 
-/**
- * Whether a socket has only ever connected to one endpoint. If that peer rejects it, the socket has nothing
- * to deliver.
- */
-export function hasOnePeer({ count, hasConnected }: Attachment): boolean {
-  return count === 1 && hasConnected
-}
-
-function prepareDelivery(socket: Pointer, { endpoints, hasConnected, hasDefaultLinger }: Attachment): void {
+function prepareDelivery(socket: Pointer, attachment: Attachment): void {
   const type = typeOf(socket)
   if (type === -1 || TYPES_WITHOUT_DELIVERY.includes(type)) return
   const linger = readInteger(socket, LINGER) ?? 0
-  for (const each of endpoints) addon()?.noteClosed(each, linger, type, hasDefaultLinger)
+  if (mustInferLinger())
+    for (const each of listPlaces(attachment))
+      addon()?.noteClosed(each, linger, type, attachment.hasDefaultLinger)
   // Let the socket learn which connections libzmq has given up on. Otherwise it would linger for them
-  if (hasConnected && linger !== 0) releaseEndedPipes(socket)
+  if (attachment.hasConnected && linger !== 0) releaseEndedPipes(socket)
 }
 
-/** Whether a socket has ever connected to an address other than `inproc://`. */
-export function hasConnected(socket: Pointer): boolean {
-  return attachments.get(socket)?.hasConnected === true
+/** Returns the format of `native/threads/delivery-inference.c`: `>port` to connect, `<port` to bind, or an IPC path. */
+function listPlaces({ history, endpoints }: Attachment): Set<string> {
+  const names = new Set<string>()
+  for (const { action, address } of [...history, ...endpoints.values()]) {
+    const { path, port } = parsePlace(address)
+    if (path !== undefined) names.add(path)
+    if (port !== undefined) names.add(`${action === 'connect' ? '>' : '<'}${Number(port)}`)
+  }
+  return names
 }

@@ -5,7 +5,7 @@ import { FAIL_WITHOUT_PEERS, isPatched, RECEIVE_ERROR, SEND_ERROR } from '../io/
 import { writeInteger } from '../io/socket-option-access.ts'
 import { readIntegerOption } from '../io/socket-state.ts'
 import type { Pointer } from '../types.ts'
-import { hasConnected } from './attachments.ts'
+import { attachments } from './endpoints.ts'
 
 export function failWithoutPeers(socket: Pointer): void {
   if (isPatched()) writeInteger(socket, FAIL_WITHOUT_PEERS, 1)
@@ -13,7 +13,9 @@ export function failWithoutPeers(socket: Pointer): void {
 
 /** Whether libzmq has given up all connections of a socket. This processes none of the socket's commands. */
 export function hasLostPeers(socket: Pointer): boolean {
-  return isPatched() && hasConnected(socket) && readIntegerOption(socket, SEND_ERROR) > 0
+  return (
+    isPatched() && attachments.get(socket)?.hasConnected === true && readIntegerOption(socket, SEND_ERROR) > 0
+  )
 }
 
 /** Returns why libzmq has given up all connections of a socket, or 0. */

@@ -24,6 +24,15 @@ export interface ZapServer {
   readonly domain: string
 }
 
+/** The options that decide how a socket authenticates. */
+export interface ZapOptions extends ZapServer {
+  /** Whether the socket authenticates its peers. With the NULL mechanism, this is true for both sides. */
+  readonly isServer: boolean
+  readonly enforcesDomain: boolean
+}
+
+const INPROC_OPTIONS: ZapOptions = { mechanism: 'NULL', domain: '', isServer: true, enforcesDomain: false }
+
 /**
  * Whether a server binds or connects. It is `'connects'` if any socket with the same mechanism and domain has
  * ever connected.
@@ -45,23 +54,25 @@ const roles = new Map<string, ServerRole>()
 /** The names of the open servers whose clients keep retrying while there is no authenticator. */
 export const enforcingServers: SocketField<readonly string[]> = new SocketField()
 
-/** Whether the socket is the side that authenticates its peers. With the NULL mechanism, both sides do. */
-export function isServer(socket: Pointer): boolean {
-  const mechanism = MECHANISMS[readInteger(socket, MECHANISM) ?? 0]
-  return mechanism === undefined || readInteger(socket, mechanism.option) !== 0
-}
-
 /** Returns the mechanism and domain of a socket; null if it sends no ZAP requests. */
 export function zapServerOf(socket: Pointer): ZapServer | null {
-  if (!isServer(socket)) return null
-  const server = readZapOptions(socket)
-  return server.mechanism === 'NULL' && server.domain === '' ? null : server
+  return toServer(readZapOptions(socket))
 }
 
-/** Returns the mechanism and domain of any socket. */
-export function readZapOptions(socket: Pointer): ZapServer {
-  const mechanism = MECHANISMS[readInteger(socket, MECHANISM) ?? 0]?.name ?? 'NULL'
-  return { mechanism, domain: readText(socket, ZAP_DOMAIN) }
+function toServer({ isServer, mechanism, domain }: ZapOptions): ZapServer | null {
+  return isServer && (mechanism !== 'NULL' || domain !== '') ? { mechanism, domain } : null
+}
+
+/** Returns the options of a socket, or those that would apply to an address of it. */
+export function readZapOptions(socket: Pointer, address = ''): ZapOptions {
+  if (address.startsWith('inproc:')) return INPROC_OPTIONS
+  const known = MECHANISMS[readInteger(socket, MECHANISM) ?? 0]
+  return {
+    mechanism: known?.name ?? 'NULL',
+    domain: readText(socket, ZAP_DOMAIN),
+    isServer: !known || readInteger(socket, known.option) !== 0,
+    enforcesDomain: readInteger(socket, ZAP_ENFORCE_DOMAIN) === 1,
+  }
 }
 
 /** Returns a string that identifies a server. */
@@ -70,12 +81,11 @@ export function serverName({ mechanism, domain }: ZapServer): string {
 }
 
 /** Records that a socket is about to bind or connect. */
-export function noteRole(socket: Pointer, address: string, role: ServerRole): void {
-  const server = address.startsWith('inproc://') ? null : zapServerOf(socket)
+export function noteRole(socket: Pointer, options: ZapOptions, role: ServerRole): void {
+  const server = toServer(options)
   if (!server) return
   const name = serverName(server)
-  if (server.mechanism === 'PLAIN' || readInteger(socket, ZAP_ENFORCE_DOMAIN) === 1)
-    enforcingServers.set(socket, [name])
+  if (server.mechanism === 'PLAIN' || options.enforcesDomain) enforcingServers.set(socket, [name])
   if (roles.get(name) !== 'connects') roles.set(name, role)
 }
 

@@ -1,7 +1,7 @@
 import { setImmediate } from '../../common/timers.ts'
 import { REP, REQ } from '../../raw/generated/constants.ts'
 import type { Pointer } from '../../raw/types.ts'
-import { internals, Socket } from '../base/socket.ts'
+import { internals, isAttached, Socket } from '../base/socket.ts'
 import { observerOf } from '../events/observer.ts'
 import { closedError } from '../io/waiting.ts'
 import {
@@ -105,7 +105,7 @@ function assign(socket: Socket, name: string, property: OptionProperty, value: u
   applyToQueues(socket, property)
   if (typeof value === 'string' || value instanceof Uint8Array)
     recordSubscriptionChange(socket, property.option.number, [value])
-  if (!property.appliesImmediately && internals(socket).endpointCount > 0) warnOfLateOption(socket, name)
+  if (!property.appliesImmediately && isAttached(socket)) warnOfLateOption(socket, name)
 }
 
 /** The options that programs often change between two calls of `bind` or `connect`. */

@@ -1,6 +1,6 @@
 // A server that revokes a key just ends the connection. Only the client's next handshake tells that from a normal end.
 
-import { listEndpoints } from '../../guards/endpoint-security.ts'
+import { attachments } from '../../raw/records/endpoints.ts'
 import { hasLostPeers } from '../../raw/records/lost-peers.ts'
 import type { Socket } from '../base/socket.ts'
 import { canListen, type Observer } from '../events/observer.ts'
@@ -15,8 +15,8 @@ const FAILURES = ['close', 'handshake:error:other'] as const
 /** Waits until a CURVE or PLAIN socket without peers has tried to connect again, whatever the outcome. */
 export async function awaitReconnection(socket: Socket, call: PollingCall, timeout: number): Promise<void> {
   const { pointer } = call.core
-  if (!listEndpoints(pointer).some(({ action, mechanism }) => action === 'connect' && mechanism !== 'NULL'))
-    return
+  const endpoints = attachments.get(pointer)?.endpoints.values()
+  if (!endpoints?.some(({ action, mechanism }) => action === 'connect' && mechanism !== 'NULL')) return
   if (socket.reconnectInterval < 0 || socket.reconnectInterval >= MAX_WAIT_MS) return
 
   const events = tryObserving(socket)

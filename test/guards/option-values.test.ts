@@ -2,6 +2,8 @@ import assert from 'node:assert/strict'
 import * as czmq from '../../src/index.ts'
 import type { SocketOption } from '../../src/raw/io/socket-options.ts'
 import { classProperties, generalProperties, type OptionProperty } from '../../src/sockets/options/table.ts'
+import { isPatched } from '../helpers/patched.ts'
+import { skipWithout } from '../helpers/skip.ts'
 
 const { CzmqError, Pull, Push, zctx, zmq, zsock, zsocket } = czmq
 const INT_MAX = 2 ** 31 - 1
@@ -52,6 +54,18 @@ describe('the limits of numeric options', () => {
       push.close()
     })
   }
+
+  for (const inBatchSize of [1, 8])
+    it(`are usable: frames of any size arrive with inBatchSize = ${inBatchSize}`, async function () {
+      if (!isPatched) skipWithout(this, 'the patched libzmq')
+      using push = new Push({ linger: 0 })
+      using pull = new Pull({ inBatchSize })
+      push.connect(await pull.bind('tcp://127.0.0.1:*'))
+      for (const size of [5, 100, 300, 70_000]) {
+        await push.send('x'.repeat(size))
+        assert.equal(String(await pull.receive()), 'x'.repeat(size))
+      }
+    })
 
   const useless = [
     ['tcpKeepaliveIdle', 'setTcpKeepaliveIdle', zmq.TCP_KEEPALIVE_IDLE, 32_768],

@@ -1,8 +1,5 @@
 // Benchmarks czmq: `npm run benchmark`.
 
-import { measureAgents } from './agents.ts'
-import { measureCalls } from './calls.ts'
-import { measureChannels } from './channels.ts'
 import { findPyzmq } from './contestants.ts'
 import { measureFlood } from './flood.ts'
 import { measureFrames } from './frames.ts'
@@ -11,7 +8,7 @@ import { withBusyLoops } from './method/busy-loops.ts'
 import { runCommand } from './method/command.ts'
 import { describePackage } from './method/programs.ts'
 import { measureNamespaces } from './namespaces/index.ts'
-import { measureOrdinaryUse, measureWarmUp } from './ordinary/index.ts'
+import { measureOrdinaryUse } from './ordinary/index.ts'
 import { requests } from './ordinary/programs.ts'
 import { ROUND_TRIPS } from './ordinary/round-trips.ts'
 import { ROWS, VARIANTS } from './ordinary/rows.ts'
@@ -19,11 +16,10 @@ import { measurePackageStart } from './package-start.ts'
 import { ROOT } from './pages/results.ts'
 import { measureManySockets, measureRoundTripCosts, measureRoundTrips } from './requests.ts'
 import { measureScheduling } from './scheduling.ts'
-import { measureHandshakes, measureKeyList } from './security.ts'
+import { measureHandshakes } from './security.ts'
 import {
   measureBothEnds,
   measureFanOut,
-  measureInproc,
   measureLargeMessages,
   measureMessageCosts,
   measureOneEnd,
@@ -38,11 +34,9 @@ await runCommand({
     scheduling: measureScheduling,
     ordinary: () => measureOrdinaryUse(ROWS),
     variants: () => measureOrdinaryUse(VARIANTS),
-    'warm-up': measureWarmUp,
     large: measureLargeMessages,
     receiving: () => measureOneEnd('receives'),
     sending: () => measureOneEnd('sends'),
-    inproc: measureInproc,
     v5: measureV5,
     'fan-out': measureFanOut,
     'round-trip': measureRoundTrips,
@@ -52,13 +46,9 @@ await runCommand({
     'many-sockets': measureManySockets,
     flood: measureFlood,
     handshakes: measureHandshakes,
-    'key-list': measureKeyList,
-    agents: measureAgents,
     strings: measureStrings,
     frames: measureFrames,
     namespaces: measureNamespaces,
-    calls: measureCalls,
-    channels: measureChannels,
     import: measureImportTime,
     'import-parts': measureImportParts,
     packages: measurePackageStart,

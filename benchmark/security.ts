@@ -1,4 +1,4 @@
-import { cProgram, nodeProgram, pythonContestants, withBase } from './contestants.ts'
+import { cProgram, nodeProgram, pythonContestants } from './contestants.ts'
 import { compareRates, mapValues } from './method/compare.ts'
 import { createRunner, start } from './method/programs.ts'
 import { tabulate } from './method/tables.ts'
@@ -29,16 +29,4 @@ export function measureHandshakes(): Promise<string> {
     })
     return compareRates(starters, { warmUp: 1000, step: CLIENTS_AT_ONCE })
   })
-}
-
-/** Measures how fast `zauth.configureCurve` checks a list of keys. CZMQ accepts no list, so there is no peer. */
-export function measureKeyList(): Promise<string> {
-  const czmq = nodeProgram('key-list.ts')
-  const all = { czmq, ...withBase('base', czmq) }
-  return tabulate({ title: 'keys checked per second', peers: [] }, { 'a list of 1,000': 1000 }, (size) =>
-    compareRates(
-      mapValues(all, (program) => () => createRunner([start(program, size)])),
-      { warmUp: 3 * size, step: size },
-    ),
-  )
 }

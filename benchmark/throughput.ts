@@ -114,19 +114,6 @@ export function measureStrings(): Promise<string> {
   return tabulate(LAYOUT, ROLES, (role) => compareFlows(all, role, SIZES['32 B']))
 }
 
-/** Measures an inproc pair in one thread, which alternately sends and receives a batch of messages. */
-export function measureInproc(): Promise<string> {
-  const all = { C: cProgram('one-thread'), ...libraryContestants(), ...fallbackContestants() }
-  return tabulate<Flow>({ ...LAYOUT, title: 'messages per second, inproc' }, SIZES, (flow) => {
-    const step = flow.size < LARGE_MESSAGE_BYTES ? 100 : 4
-    const starters = mapValues(
-      all,
-      (program) => () => createRunner([start(program, 'inproc', flow.size, step)]),
-    )
-    return compareRates(starters, { ...flow, step })
-  })
-}
-
 /** Measures publishing to subscribers in one C process, until the last subscriber has received everything. */
 export async function measureFanOut(): Promise<string> {
   const all = { ...cContestants(cProgram('publish')), ...libraryContestants(), ...pythonContestants() }

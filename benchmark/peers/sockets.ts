@@ -3,7 +3,6 @@
  *
  *     pull SIZE PARTS ENDPOINT    prints the endpoint; reads counts from stdin
  *     push SIZE PARTS ENDPOINT    reads counts
- *     inproc SIZE BATCH           reads counts
  *     publish SIZE SUBSCRIBERS    prints the endpoint; reads counts
  *     reply ENDPOINT              prints the endpoint
  *     request SIZE ENDPOINT       reads counts
@@ -23,7 +22,6 @@ const spinOptions = process.env.SPIN ? { spin: Number(process.env.SPIN) } : {}
 const modes: Record<string, (...args: string[]) => Promise<void>> = {
   pull: (size, _parts, endpoint) => pull(Number(size), String(endpoint)),
   push: (size, parts, endpoint) => push(Number(size), Number(parts), String(endpoint)),
-  inproc: (size, batch) => inproc(Number(size), Number(batch)),
   publish: (size, subscribers) => publish(Number(size), Number(subscribers)),
   reply: (endpoint) => reply(String(endpoint)),
   request: (size, endpoint) => request(Number(size), String(endpoint)),
@@ -65,21 +63,6 @@ async function push(size: number, parts: number, endpoint: string): Promise<void
     for (let sent = 0; sent < count; sent++) await socket.send(isFresh ? Buffer.from(data) : message)
   })
   socket.close()
-}
-
-async function inproc(size: number, batch: number): Promise<void> {
-  const [receiver, sender] = [new Pull(), new Push()]
-  await receiver.bind('inproc://benchmark')
-  sender.connect('inproc://benchmark')
-  const data = Buffer.alloc(size)
-  await serveTurns(async (count) => {
-    for (let done = 0; done < count; done += batch) {
-      for (let sent = 0; sent < batch; sent++) await sender.send(data)
-      for (let received = 0; received < batch; received++) await receiver.receive()
-    }
-  })
-  receiver.close()
-  sender.close()
 }
 
 async function publish(size: number, subscribers: number): Promise<void> {

@@ -9,7 +9,7 @@ const MAX_HOMES = 10_000
 export interface SessionHome {
   /** The service that holds the session, once there is one. */
   channel: Channel | undefined
-  /** The services that the proxies have called. Values at other services belong to other proxies. */
+  /** The services that the proxies have called. Sessions at other services belong to other proxies. */
   called: WeakSet<Channel>
 }
 

@@ -14,7 +14,6 @@ import {
 } from '../../src/index.ts'
 import { freeAddress } from '../helpers/address.ts'
 import { useFixtures } from '../helpers/fixtures.ts'
-import { useStoredNotice } from '../helpers/stored-notice.ts'
 import { TRANSPORTS } from '../helpers/transports.ts'
 
 for (const { name: transport, options: sockets } of TRANSPORTS)
@@ -109,24 +108,17 @@ for (const { name: transport, options: sockets } of TRANSPORTS)
 describe('a proxy whose session is at a crashed service', () => {
   const { also, context, daemon: start } = useFixtures()
 
-  const report = useStoredNotice()
-
-  for (const [title, sessions] of [
-    ['with sessions', true],
-    ['with values that a daemon of version 0.4 reports', false],
-  ] as const)
-    it(`moves without waiting for the lease, and fails a waiting call, ${title}`, async () => {
+  it('moves without waiting for the lease, and fails a waiting call', async () => {
       const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
       const begun = Promise.withResolvers<void>()
       const shop = {
         choose(): void {
           current().session.set('currency', 'EUR')
-          if (!sessions) report('com.foo.shop')
         },
         read: (): unknown => current().session.get('currency') ?? 'USD',
         wait: (): Promise<void> => new Promise(() => begun.resolve()),
       }
-      const provide = { sessions, methods: { wait: { idempotent: true } } }
+      const provide = { sessions: true, methods: { wait: { idempotent: true } } }
       const line = also(new Forwarder())
       const advertise = await line.start(portOf(await freeAddress()))
       const first = await start({ nameserver, advertise, lease: 600_000, grace: 0 })

@@ -193,7 +193,7 @@ describeWithHost('the option inPlace', (server) => {
     equal(sh(far, 'cat hard'), 'new\n')
   })
 
-  it('is applied for a client of 0.4.0, which sends its folder under another name', async () => {
+  it('is refused for a client before 0.5.0, which sends its folder under another name', async () => {
     prepare('echo new >a', 'echo old >a; ln a hard')
     let isRenamed = false
     const rename: Hook = ({ method, args }, next) => {
@@ -205,8 +205,8 @@ describeWithHost('the option inPlace', (server) => {
       return next()
     }
     const { host, stop } = await withDaemonHook(rename, () => startAgentFor(server.placeOf('ada')))
-    await host.upload(near, far, IN_PLACE).finally(stop)
-    deepEqual([isRenamed, sh(far, 'cat hard')], [true, 'new\n'])
+    await rejects(host.upload(near, far, IN_PLACE).finally(stop), /This client is too old. Update it to 0.5.0/)
+    deepEqual([isRenamed, sh(far, 'cat hard')], [true, 'old\n'])
   })
 
   it('must be a boolean', () =>

@@ -7,7 +7,7 @@
 //
 // The rest of a Date that the program has made or changed is NaN. A column's mark is `FORM;RESTS` (see time-rests.ts).
 //
-// JavaScript sends all marks in `$zones`, which 0.4.0 ignores and fingerprints omit. Python appends the mark of a single
+// JavaScript sends all marks in `$zones`, which fingerprints omit. Python appends the mark of a single
 // time to its tag, which is shorter.
 
 import { types } from 'node:util'

@@ -53,10 +53,10 @@ export class SentFunctions {
 
 function buildDefineMessage({ id, name, definition, binding }: RegisteredFunction): OutgoingMessage {
   // `use` and `name` come first, because the host reads them for its metrics. A module's URL is shortened to
-  // its file name. An engine of 0.4.0 sends LOADED only with `announce`
+  // its file name
   const shortName = name.slice(name.lastIndexOf('/') + 1).slice(-MAX_NAME_LENGTH)
   const watch = binding?.use === 'setup' || undefined
-  const body = JSON.stringify({ use: binding?.use, name: shortName, ...definition, announce: true, watch })
+  const body = JSON.stringify({ use: binding?.use, name: shortName, ...definition, watch })
   if (binding === undefined) return { kind: KIND.DEFINE, task: id, body }
   return {
     kind: KIND.DEFINE,

@@ -17,7 +17,7 @@ from .times import (
     to_local_milliseconds,
     to_utc_milliseconds,
 )
-from .zones import LOCAL_ZONE, get_local_zone_name, get_zone_name
+from .zones import LOCAL_ZONE, get_zone_name
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -27,14 +27,12 @@ ZONE_PREFIX = 'datetime:'
 
 
 def get_time_type(zone: str) -> str:
-    """Only 0.4.0 needs the local zone's name for a naive column, because it ignores the mark."""
-    name = zone or get_local_zone_name()
-    return 'datetime' if name == 'UTC' else ZONE_PREFIX + name
+    return 'datetime' if zone in ('', 'UTC') else ZONE_PREFIX + zone
 
 
 def encode_naive_times(values: Any, np: Any) -> tuple:
     times, offsets = to_local_milliseconds(values, np)
-    return 'date', times, get_time_type(''), format_column_mark('', values, offsets, np)
+    return 'date', times, 'datetime', format_column_mark('', values, offsets, np)
 
 
 def encode_aware_times(utc: Any, offsets: Any, zone: str, np: Any) -> tuple:

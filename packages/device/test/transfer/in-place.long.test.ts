@@ -205,7 +205,10 @@ describeWithHost('the option inPlace', (server) => {
       return next()
     }
     const { host, stop } = await withDaemonHook(rename, () => startAgentFor(server.placeOf('ada')))
-    await rejects(host.upload(near, far, IN_PLACE).finally(stop), /This client is too old. Update it to 0.5.0/)
+    await rejects(
+      host.upload(near, far, IN_PLACE).finally(stop),
+      /This client is too old. Update it to 0.5.0/,
+    )
     deepEqual([isRenamed, sh(far, 'cat hard')], [true, 'old\n'])
   })
 

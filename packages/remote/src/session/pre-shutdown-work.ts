@@ -1,4 +1,4 @@
-import type { ReferenceTable } from './references/reference-table.ts'
+import type { StreamTable } from './references/stream-table.ts'
 
 /** A running call. The ids of one-way calls count down from -1. */
 interface RunningCall {
@@ -9,7 +9,7 @@ interface RunningCall {
 /** The state of a session at the start of the shutdown. */
 interface PreShutdownState {
   running: () => readonly RunningCall[]
-  streams: ReferenceTable['outflows']
+  streams: StreamTable['outflows']
   /** The ids of the last call and of the last one-way call. */
   lastCall: number
   lastCast: number

@@ -109,31 +109,31 @@ describe('a proxy whose session is at a crashed service', () => {
   const { also, context, daemon: start } = useFixtures()
 
   it('moves without waiting for the lease, and fails a waiting call', async () => {
-      const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
-      const begun = Promise.withResolvers<void>()
-      const shop = {
-        choose(): void {
-          current().session.set('currency', 'EUR')
-        },
-        read: (): unknown => current().session.get('currency') ?? 'USD',
-        wait: (): Promise<void> => new Promise(() => begun.resolve()),
-      }
-      const provide = { sessions: true, methods: { wait: { idempotent: true } } }
-      const line = also(new Forwarder())
-      const advertise = await line.start(portOf(await freeAddress()))
-      const first = await start({ nameserver, advertise, lease: 600_000, grace: 0 })
-      line.backends = [first.address]
-      first.provide('com.foo.shop', shop, provide)
-      await first.registered
+    const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
+    const begun = Promise.withResolvers<void>()
+    const shop = {
+      choose(): void {
+        current().session.set('currency', 'EUR')
+      },
+      read: (): unknown => current().session.get('currency') ?? 'USD',
+      wait: (): Promise<void> => new Promise(() => begun.resolve()),
+    }
+    const provide = { sessions: true, methods: { wait: { idempotent: true } } }
+    const line = also(new Forwarder())
+    const advertise = await line.start(portOf(await freeAddress()))
+    const first = await start({ nameserver, advertise, lease: 600_000, grace: 0 })
+    line.backends = [first.address]
+    first.provide('com.foo.shop', shop, provide)
+    await first.registered
 
-      const proxy = await context({ nameserver, linger: 600_000 }).locate<typeof shop>('com.foo.shop')
-      await proxy.choose()
-      const second = await start({ nameserver })
-      second.provide('com.foo.shop', shop, provide)
-      const failure = assert.rejects(proxy.wait(), SessionExpired)
-      await Promise.all([second.registered, begun.promise])
-      line.close()
-      await failure
-      assert.equal(await proxy.read(), 'USD')
-    })
+    const proxy = await context({ nameserver, linger: 600_000 }).locate<typeof shop>('com.foo.shop')
+    await proxy.choose()
+    const second = await start({ nameserver })
+    second.provide('com.foo.shop', shop, provide)
+    const failure = assert.rejects(proxy.wait(), SessionExpired)
+    await Promise.all([second.registered, begun.promise])
+    line.close()
+    await failure
+    assert.equal(await proxy.read(), 'USD')
+  })
 })

@@ -21,6 +21,10 @@ export type Presenter<Value> = (task: Task) => Value
 
 type Step = IteratorResult<unknown, undefined>
 
+/** An `interrupted` call is `over` as soon as its loop has got the error. */
+type State = { readonly name: 'open' | 'over' } | { readonly name: 'interrupted'; readonly error: unknown }
+
+const OVER: State = { name: 'over' }
 const DONE: Step = Object.freeze({ done: true, value: undefined })
 
 export class Mapping implements Feeder, ItemSink, TaskOwner {
@@ -32,9 +36,7 @@ export class Mapping implements Feeder, ItemSink, TaskOwner {
   readonly #readers = new Queue<PromiseWithResolvers<Step>>()
   /** Null until the results are read. */
   #present: Presenter<unknown> | null = null
-  /** What has ended the call, until the loop has got it. */
-  #interruption: { readonly error: unknown } | null = null
-  #isOver = false
+  #state: State = { name: 'open' }
   #count = 0
   /** Whether the scheduler may have set tasks of this call aside. */
   #isHolding = false
@@ -76,7 +78,7 @@ export class Mapping implements Feeder, ItemSink, TaskOwner {
   }
 
   get #hasStep(): boolean {
-    return this.#backlog.hasOutcome || this.#isOver || this.#isComplete
+    return this.#backlog.hasOutcome || this.#state.name !== 'open' || this.#isComplete
   }
 
   /** Whether all items have their outcome. */
@@ -102,9 +104,18 @@ export class Mapping implements Feeder, ItemSink, TaskOwner {
   }
 
   #takeStep(): Step {
-    if (!this.#isOver && this.#backlog.hasOutcome) return { done: false, value: this.#takeValue() }
-    const failure = this.#isOver ? this.#interruption : this.#input.failure
-    this.#interruption = null
+    const state = this.#state
+    if (state.name === 'open')
+      return this.#backlog.hasOutcome ? { done: false, value: this.#takeValue() } : this.#complete()
+
+    this.#state = OVER
+    if (state.name === 'interrupted') throw state.error
+    return DONE
+  }
+
+  /** Ends the loop after its last result. If the input has failed, the loop gets that error. */
+  #complete(): Step {
+    const { failure } = this.#input
     this.#finish()
     if (failure) throw failure.error
     return DONE
@@ -156,24 +167,24 @@ export class Mapping implements Feeder, ItemSink, TaskOwner {
   }
 
   #return(): Promise<Step> {
-    this.#interruption = null
     this.#finish()
+    // A loop that has left must not get an earlier interruption
+    this.#state = OVER
     this.#serveReaders()
     return Promise.resolve(DONE)
   }
 
   /** Ends the call, and makes its loop throw. */
   #interrupt(error: unknown): void {
-    if (this.#isOver) return
-    this.#interruption = { error }
-    this.#finish()
+    if (this.#state.name !== 'open') return
+    this.#finish({ name: 'interrupted', error })
     this.#serveReaders()
   }
 
   /** Closes the input, and cancels the open tasks. */
-  #finish(): void {
-    if (this.#isOver) return
-    this.#isOver = true
+  #finish(state: State = OVER): void {
+    if (this.#state.name !== 'open') return
+    this.#state = state
     this.#hub.feeders.delete(this)
     this.#removeAbortListener?.()
     this.#input.close()

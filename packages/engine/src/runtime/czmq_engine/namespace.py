@@ -17,6 +17,13 @@ if TYPE_CHECKING:
     from typing import Any
 
 
+def get_short_name(module_name: str) -> str:
+    """Returns the variable name for a file's module. Its name is a path if another module already had the name."""
+    if '/' in module_name:
+        return os.path.basename(module_name).partition('.')[0]
+    return module_name.rpartition('.')[2]
+
+
 class Namespace:
     """The engine's variables, and the built-in calls that operate on them."""
 
@@ -88,10 +95,7 @@ class Namespace:
         if not name and not is_file(module):
             name = module.partition('.')[0]  # `import os.path` makes the variable os
             loaded = sys.modules[name]
-        own = os.path.basename(loaded.__name__)  # __name__ is a path if another module already had the name
-        self.variables[
-            name or (own.partition('.')[0] if '/' in loaded.__name__ else own.rpartition('.')[2])
-        ] = loaded
+        self.variables[name or get_short_name(loaded.__name__)] = loaded
 
     def get_source_folder(self) -> str:
         """Returns the folder for source files, and adds it to `sys.path` if necessary."""

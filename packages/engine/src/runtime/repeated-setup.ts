@@ -5,8 +5,8 @@ import { hasSetupValue, recordSetupValues } from './assignments.ts'
 import { callOnce } from './calling.ts'
 import { isInterrupt } from './errors.ts'
 import type { EngineFunction } from './functions.ts'
-import { collectImports } from './loader.ts'
 import { describeVariable, listNames } from './namespace.ts'
+import { collectImports } from './resolve-hook.ts'
 
 let setup: EngineFunction | undefined
 /** It stays set after a failure, so that the next installation tries again. */

@@ -146,13 +146,13 @@ export interface TransportOptions {
    */
   vmciConnectTimeout: number
   /**
-   * The maximum number of bytes per read from the network, 8192 by default. Draft.
+   * The maximum number of bytes per read from the network. The default, 8192, grows during a backlog. Draft.
    *
    * C: `ZMQ_IN_BATCH_SIZE`
    */
   inBatchSize: number
   /**
-   * The maximum number of bytes per write to the network, 8192 by default. Draft.
+   * The maximum number of bytes per write to the network. The default, 8192, grows during a backlog on Linux. Draft.
    *
    * C: `ZMQ_OUT_BATCH_SIZE`
    */

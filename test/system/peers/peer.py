@@ -100,6 +100,17 @@ def router():
     ended.wait()
 
 
+def echo(secret_key):
+    made = socket(zmq.DEALER)
+    made.curve_secretkey = secret_key.encode()
+    made.curve_server = True
+    made.bind("tcp://127.0.0.1:*")
+    say(made.last_endpoint.decode())
+    while not ended.is_set():
+        if made.poll(50):
+            made.send_multipart(made.recv_multipart())
+
+
 def certificate(path):
     public, secret = load(path)
     say(public.decode(), secret.decode() if secret else "none")

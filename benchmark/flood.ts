@@ -2,7 +2,7 @@ import { ANY_PORT, cProgram, libraryContestants } from './contestants.ts'
 import { compareJobs, mapValues, type Sample } from './method/compare.ts'
 import { type Program, start } from './method/programs.ts'
 import { settings } from './method/settings.ts'
-import { listContestants } from './method/tables.ts'
+import { listContestants, tabulate } from './method/tables.ts'
 
 /** The duration of the warm-up, and of the measurement. */
 const FLOOD_MS = 1000
@@ -25,4 +25,23 @@ export async function measureFlood(): Promise<string> {
     mapValues(libraryContestants(), (program) => () => measureDelays(program)),
   )
   return listContestants({ title: 'a timer of 1 ms during a flood of 32 B', columns }, results)
+}
+
+async function measureRoundTrips(program: Program, flood: string[]): Promise<Sample> {
+  const server = start(program, ...flood)
+  const endpoints = (await server.line()).split(' ')
+  const client = start(program, ...flood, settings.smoke ? 50 : FLOOD_MS, ...endpoints)
+  const sample = JSON.parse(await client.line()) as Sample
+  await Promise.all([client.stop(), server.stop()])
+  return sample
+}
+
+/** Measures round trips while a second connection between the same two processes is flooded. */
+export function measureRoundTripsBesideFlood(): Promise<string> {
+  const floods = { '8 KiB': ['8192', 'null'], 'CURVE, 1 KiB': ['1024', 'curve'] }
+  const all = libraryContestants('beside-flood.ts')
+  const layout = { title: 'median round trip beside a flood, ms', key: 'median', peers: ['zeromq.js'] }
+  return tabulate(layout, floods, (flood) =>
+    compareJobs(mapValues(all, (program) => () => measureRoundTrips(program, flood))),
+  )
 }

@@ -1,7 +1,7 @@
 // Benchmarks czmq: `npm run benchmark`.
 
 import { findPyzmq } from './contestants.ts'
-import { measureFlood } from './flood.ts'
+import { measureFlood, measureRoundTripsBesideFlood } from './flood.ts'
 import { measureFrames } from './frames.ts'
 import { measureImportParts, measureImportTime } from './import-time.ts'
 import { withBusyLoops } from './method/busy-loops.ts'
@@ -12,6 +12,7 @@ import { measureOrdinaryUse } from './ordinary/index.ts'
 import { requests } from './ordinary/programs.ts'
 import { ROUND_TRIPS } from './ordinary/round-trips.ts'
 import { ROWS, VARIANTS } from './ordinary/rows.ts'
+import { SIZES } from './ordinary/sizes.ts'
 import { measurePackageStart } from './package-start.ts'
 import { ROOT } from './pages/results.ts'
 import { measureManySockets, measureRoundTripCosts, measureRoundTrips } from './requests.ts'
@@ -34,6 +35,7 @@ await runCommand({
     scheduling: measureScheduling,
     ordinary: () => measureOrdinaryUse(ROWS),
     variants: () => measureOrdinaryUse(VARIANTS),
+    sizes: () => measureOrdinaryUse(SIZES),
     large: measureLargeMessages,
     receiving: () => measureOneEnd('receives'),
     sending: () => measureOneEnd('sends'),
@@ -45,6 +47,7 @@ await runCommand({
     'round-trip-busy': () => withBusyLoops('other', () => measureOrdinaryUse({ 'REQ/REP': requests() })),
     'many-sockets': measureManySockets,
     flood: measureFlood,
+    'beside-flood': measureRoundTripsBesideFlood,
     handshakes: measureHandshakes,
     strings: measureStrings,
     frames: measureFrames,

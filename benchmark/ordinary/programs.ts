@@ -31,6 +31,8 @@ type Message = Czmq.MessageLike | Czmq.MessageLike[]
 interface EndOptions {
   server?: object
   client?: (zmq: Library) => object
+  /** The address to bind, instead of a TCP port. */
+  address?: () => string
 }
 
 interface PipelineOptions extends EndOptions {
@@ -42,8 +44,6 @@ interface PipelineOptions extends EndOptions {
 interface RequestOptions extends EndOptions {
   call?: (zmq: Library, socket: Czmq.Request) => Promise<unknown>
   hasSocketPerRequest?: boolean
-  /** The address to bind, instead of a TCP port. */
-  address?: () => string
   /** Called before each reply. */
   work?: () => void
 }
@@ -79,7 +79,7 @@ export function pipeline(count: number, create: (id: number) => Message, options
     waitsForServer: true,
     async server(zmq, done) {
       const pull = new zmq.Pull(options.server)
-      const endpoint = await bind(pull)
+      const endpoint = await bind(pull, options.address?.())
       void receiveAll(pull, done)
       if (!hasProxy) return endpoint
       const back = new zmq.Push()

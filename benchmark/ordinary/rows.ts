@@ -47,6 +47,7 @@ async function sendConcurrently(_: Library, push: Czmq.Push, count: number): Pro
 export const ROWS: Readonly<Record<string, Row>> = {
   'strings of 80 B': pipeline(30_000, createLine, AS_TEXT),
   'JSON of 100 B': pipeline(20_000, (id) => JSON.stringify(createOrder(id)), AS_JSON),
+  'buffers of 8 KiB': pipeline(8000, reuseBuffer(8 * KIB)),
   'strings of 100 KB': pipeline(600, () => LONG_TEXT, AS_TEXT),
   'strings through a `Proxy`': pipeline(20_000, createLine, { ...AS_TEXT, hasProxy: true }),
   'ROUTER/DEALER, 3 frames, 100 in flight': dealer(1000, 100),
@@ -59,8 +60,6 @@ export const ROWS: Readonly<Record<string, Row>> = {
 /** Further rows, which show whether an option or a size is unexpectedly slow. */
 export const VARIANTS: Readonly<Record<string, Row>> = {
   '20 frames of 32 B': pipeline(4000, () => new Array<Buffer>(20).fill(Buffer.alloc(32))),
-  'buffers of 8 KiB': pipeline(8000, reuseBuffer(8 * KIB)),
-  'buffers of 64 KiB': pipeline(1500, reuseBuffer(64 * KIB)),
   'buffers of 1 MiB': pipeline(100, reuseBuffer(MIB)),
   'buffers of 1 MiB, high-water marks of 4': pipeline(100, reuseBuffer(MIB), {
     server: { receiveHighWaterMark: 4 },
@@ -80,6 +79,5 @@ export const VARIANTS: Readonly<Record<string, Row>> = {
   'REQ/REP, `AsyncLocalStorage`': withStorage(requests()),
   'PUB to 100 subscribers, bursts of 50': publishing(50, 50),
   'CURVE, 32 B': pipeline(30_000, reuseBuffer(32), WITH_CURVE),
-  'CURVE, 64 KiB': pipeline(600, reuseBuffer(64 * KIB), WITH_CURVE),
   'CURVE, new socket for every request': requests({ ...WITH_CURVE, hasSocketPerRequest: true }),
 }

@@ -7,9 +7,10 @@ import { serveTurns } from '../method/turns.ts'
 import type { Library } from '../ordinary/programs.ts'
 import { ROUND_TRIPS } from '../ordinary/round-trips.ts'
 import { ROWS, VARIANTS } from '../ordinary/rows.ts'
+import { SIZES } from '../ordinary/sizes.ts'
 
 const [name = '', title = '', endpoint] = process.argv.slice(2)
-const row = ROWS[title] ?? VARIANTS[title] ?? ROUND_TRIPS[title]
+const row = ROWS[title] ?? VARIANTS[title] ?? SIZES[title] ?? ROUND_TRIPS[title]
 if (!row) throw new Error(`Unknown row: ${title}`)
 const isCzmq = name !== 'zeromq'
 // Resolve from the library's own folder, because it may be another checkout

@@ -4,19 +4,41 @@ import { liftMark } from '../../raw/io/delivery.ts'
 import { readInteger } from '../../raw/io/socket-option-access.ts'
 import type { Core } from './core.ts'
 import { channels } from './diagnostics.ts'
-import type { Frame } from './frames.ts'
+import type { Frame, MessageLike } from './frames.ts'
 import type { MessageWriter } from './message-writer.ts'
+import { type Backlog, countUnsent, type Pass, type Unsent } from './unsent.ts'
+import { closedWhileWaitingError, type Waiter } from './waiting.ts'
+
+/** A `send` that waits for room. */
+export interface PendingSend {
+  readonly frames: Frame[]
+  readonly waiter: Waiter<void>
+}
+
+/** Checks a message, and returns its frames. */
+type Prepare = (message: MessageLike | MessageLike[]) => Frame[]
 
 /** Passes a closing socket its last messages. Once libzmq has refused one, no later one is tried, to keep the order. */
 export class LastMessages {
+  /** The queues in front of `send`. Each stays here only while it has messages, because it keeps the socket alive. */
+  readonly backlogs: Set<Backlog> = new Set()
   readonly #core: Core
   readonly #writer: MessageWriter
+  readonly #prepare: Prepare
+  /** Whether a failed call has already reported the messages that the close will leave. */
+  #dropsWaitingCalls = false
   #isLifted = false
   #isFull = false
 
-  constructor(core: Core, writer: MessageWriter) {
+  constructor(core: Core, writer: MessageWriter, prepare: Prepare) {
     this.#core = core
     this.#writer = writer
+    this.#prepare = prepare
+  }
+
+  /** Makes the close reject the waiting sends, instead of passing their messages to libzmq. */
+  dropWaitingCalls(): void {
+    this.#dropsWaitingCalls = true
   }
 
   /** Makes room for all messages, unless the close will discard them anyway. They are in memory already. */
@@ -28,8 +50,37 @@ export class LastMessages {
     if (readInteger(pointer, LINGER) !== 0 || (isBorrowed && isExiting())) liftMark(pointer)
   }
 
+  /**
+   * Passes libzmq the waiting sends that it accepts at once, and rejects the others. At exit, the program could not see
+   * a rejection, so libzmq gets them all. The backlogs follow.
+   */
+  end(pending: readonly PendingSend[]): void {
+    const unsent = [this.#endPending(pending)]
+    for (const backlog of this.backlogs) unsent.push(backlog(this.#pass))
+    this.backlogs.clear()
+    if (!this.#dropsWaitingCalls) countUnsent(this.#core.pointer, unsent)
+  }
+
+  #endPending(pending: readonly PendingSend[]): Unsent {
+    if (pending.length > 0 && isExiting()) this.makeRoom()
+    let unsent: Unsent = 'nothing'
+    for (const { frames, waiter } of pending) {
+      if (!this.#dropsWaitingCalls && this.#write(() => frames)) waiter.resolve()
+      else {
+        waiter.reject(closedWhileWaitingError())
+        unsent = 'failing'
+      }
+    }
+    return unsent
+  }
+
+  readonly #pass: Pass = (message) => {
+    this.makeRoom()
+    return this.#write(() => this.#prepare(message))
+  }
+
   /** Returns whether libzmq has accepted the message that `getFrames` returns. */
-  write(getFrames: () => Frame[]): boolean {
+  #write(getFrames: () => Frame[]): boolean {
     if (this.#isFull) return false
     try {
       const frames = getFrames()

@@ -50,7 +50,7 @@ async function closeWhenDone(socket: Socket, ending: Ending, call: PollingCall):
     if (core.closed) interrupted.add(socket)
     // A borrowed handle stays open, so its messages are left to its owner
     else (core.isBorrowed ? forgiveLosses : abandonMessages)(core.pointer)
-    sender.dropWaitingCalls()
+    sender.lastMessages.dropWaitingCalls()
     throw error
   } finally {
     socket.close()

@@ -40,6 +40,15 @@ describePatched('exit, with messages that JavaScript still holds,', function () 
       'is silent',
       `${WITHOUT_PEER} const sending = push.send('line'); push.close(); await sending.catch(() => {}); ${EXIT}`,
     ),
+    "is silent if the rejection's own handler exits": ends(
+      'is silent',
+      `${WITHOUT_PEER} setImmediate(() => push.close()); try { await push.send('line') } catch { ${EXIT} }`,
+    ),
+    "is silent if the callback of version 5's failed send exits": ends(
+      'is silent',
+      `const push = v5.socket('push'); push.bindSync('tcp://127.0.0.1:*')
+      push.send('line', 0, () => { ${EXIT} }); setImmediate(() => push.close())`,
+    ),
     "fails for the rest of sendMany's iterator": ends(
       'fails',
       `${CONNECTED} void push.sendMany(lines.values()); ${EXIT}`,

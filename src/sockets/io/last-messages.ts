@@ -55,10 +55,12 @@ export class LastMessages {
    * a rejection, so libzmq gets them all. The backlogs follow.
    */
   end(pending: readonly PendingSend[]): void {
-    const unsent = [this.#endPending(pending)]
-    for (const backlog of this.backlogs) unsent.push(backlog(this.#pass))
-    this.backlogs.clear()
-    if (!this.#dropsWaitingCalls) countUnsent(this.#core.pointer, unsent)
+    countUnsent(this.#core.pointer, () => {
+      const unsent = [this.#endPending(pending)]
+      for (const backlog of this.backlogs) unsent.push(backlog(this.#pass))
+      this.backlogs.clear()
+      return this.#dropsWaitingCalls ? [] : unsent
+    })
   }
 
   #endPending(pending: readonly PendingSend[]): Unsent {

@@ -19,8 +19,14 @@ export type Pass = (message: MessageLike | MessageLike[]) => boolean
 /** Messages that have not reached `send` yet. It is called when the socket closes, and passes those that it may. */
 export type Backlog = (pass: Pass) => Unsent
 
-/** Call it just before the socket is closed. */
-export function countUnsent(socket: Pointer, unsent: readonly Unsent[]): void {
+/** Call it just before the socket is closed. `endCalls` settles the calls, and returns what they leave. */
+export function countUnsent(socket: Pointer, endCalls: () => readonly Unsent[]): void {
+  // The program learns of a failed call in a microtask, unless it exits first. This one must precede that handler,
+  // which may exit, too
+  let forgive: (() => void) | undefined
+  queueMicrotask(() => forgive?.())
+
+  const unsent = endCalls()
   if (unsent.every((each) => each === 'nothing')) return
   const release = holdAccount(socket) ?? imitateAccount(socket)
   if (isExiting() || unsent.includes('lost')) {
@@ -28,14 +34,13 @@ export function countUnsent(socket: Pointer, unsent: readonly Unsent[]): void {
     return
   }
 
-  // The program learns of a failed call in a microtask, unless it exits first
   const hook = { end: () => release({ hasUnsent: true }) }
   addExitHook(hook)
-  queueMicrotask(() => {
+  forgive = () => {
     if (isExiting()) return
     removeExitHook(hook)
     release({ hasUnsent: false })
-  })
+  }
 }
 
 /** A system's libzmq has no account, so the loss is only printed. */

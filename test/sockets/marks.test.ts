@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict'
 import { Readable } from 'node:stream'
-import { pipeline } from 'node:stream/promises'
+import { finished, pipeline } from 'node:stream/promises'
 import { Pull, Push, toWritable, writableStream } from '../../src/index.ts'
 import { absentPeer } from '../helpers/absent.ts'
 import { describePatched } from '../helpers/patched.ts'
@@ -17,6 +17,20 @@ const WRITERS: Record<string, (input: AsyncIterable<string>, push: Push) => Prom
   toWritable: (input, push) => pipeline(Readable.from(input), toWritable(push, { autoClose: true })),
   writableStream: (input, push) =>
     ReadableStream.from(input).pipeTo(writableStream(push, { autoClose: true })),
+}
+
+/** More than the queues and one event loop iteration take. */
+const TASKS = Array.from({ length: 5000 }, () => 'task')
+
+/** Each starts to send the tasks, and rejects once `end` refuses one. */
+const UNFINISHED: Record<string, (push: Push) => Promise<unknown>> = {
+  'an array': (push) => push.sendMany(TASKS),
+  'an async iterable': (push) => push.sendMany(Readable.from(TASKS)),
+  'a stream'(push) {
+    const stream = toWritable(push)
+    for (const task of TASKS) stream.write(task)
+    return finished(stream)
+  },
 }
 
 async function* generateTask(failure?: Error): AsyncGenerator<string> {
@@ -53,6 +67,24 @@ describePatched('the mark of a Push', () => {
       await assert.rejects(push.end(), RESET)
     })
   }
+
+  for (const [name, start] of Object.entries(UNFINISHED))
+    it(`is not sent if end refuses the rest of ${name}`, async () => {
+      const [pull, push] = [open(new Pull({ senders: 1 })), open(new Push())]
+      await join(pull, push, 'inproc')
+      const receiving = assert.rejects(Array.fromAsync(pull), RESET)
+      await Promise.all([assert.rejects(start(push), { code: 'EBADF' }), push.end(), receiving])
+    })
+
+  it('is sent if only the last message of a sendMany or a stream waits', async () => {
+    const [pull, push] = [open(new Pull({ senders: 1 })), open(new Push())]
+    const address = await push.bind('tcp://127.0.0.1:*')
+    toWritable(push).write('first')
+    const ending = Promise.all([push.sendMany(['second']), push.end()])
+    pull.connect(address)
+    assert.deepEqual((await Array.fromAsync(pull)).map(String), ['first', 'second'])
+    await ending
+  })
 
   it('is not missed by a receiver that does not count, and leaves at its last message', async () => {
     const [pull, push] = [open(new Pull()), open(new Push())]

@@ -36,6 +36,11 @@ export class LastMessages {
     this.#prepare = prepare
   }
 
+  /** Whether a `sendMany` or a stream has messages that have not reached `send` yet. */
+  get hasBacklog(): boolean {
+    return this.backlogs.values().some((backlog) => backlog(null) !== 'nothing')
+  }
+
   /** Makes the close reject the waiting sends, instead of passing their messages to libzmq. */
   dropWaitingCalls(): void {
     this.#dropsWaitingCalls = true

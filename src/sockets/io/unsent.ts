@@ -16,8 +16,11 @@ export type Unsent = 'nothing' | 'failing' | 'lost'
 /** Gives libzmq a message beyond the high-water mark, and returns whether it was taken. */
 export type Pass = (message: MessageLike | MessageLike[]) => boolean
 
-/** Messages that have not reached `send` yet. It is called when the socket closes, and passes those that it may. */
-export type Backlog = (pass: Pass) => Unsent
+/**
+ * Messages that have not reached `send` yet. It is called when the socket closes, and passes those that it may.
+ * With null, it only says what it holds.
+ */
+export type Backlog = (pass: Pass | null) => Unsent
 
 /** Call it just before the socket is closed. `endCalls` settles the calls, and returns what they leave. */
 export function countUnsent(socket: Pointer, endCalls: () => readonly Unsent[]): void {

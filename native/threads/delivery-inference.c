@@ -114,8 +114,8 @@ s_replace_close (void)
 #endif
 }
 
-napi_value
-delivery_note_closed (napi_env env, napi_callback_info info)
+static napi_value
+s_note_closed (napi_env env, napi_callback_info info)
 {
     size_t count = 4;
     napi_value arguments [4];
@@ -139,3 +139,10 @@ delivery_note_closed (napi_env env, napi_callback_info info)
     return NULL;
 }
 #endif
+
+const export_t delivery_inference_exports [] = {
+#if !defined (_WIN32)
+    { "noteClosed", s_note_closed },
+#endif
+    { NULL, NULL }
+};

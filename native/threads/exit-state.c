@@ -1,0 +1,145 @@
+//  Records how the process is exiting, and announces its waits. The files that wait all depend on this one.
+//
+//      limitExit ()                        records that the exit is abnormal: it follows a failure or a signal
+//      noteLinger (milliseconds: number)   records a long linger that the program has set, which limitExit respects
+//      announceQueues ()                   prints that exit waits for queued messages
+
+#include "../addon.h"
+#include "../system/system.h"
+#include <stdatomic.h>
+#include <stdio.h>
+#include <string.h>
+
+//  The results of zmq_describe_wait.
+enum { UNKNOWN_PEER, CONNECTED_PEER, ABSENT_PEER };
+
+static atomic_bool s_is_abnormal, s_has_announced_wait;
+static _Atomic int64_t s_longest_linger;
+static int (*s_describe_wait) (char *, size_t);
+static uv_mutex_t s_mutex;              //  Protects s_name. Its holder takes no other lock
+static char s_name [WAIT_NAME_SIZE];
+
+bool
+exit_state_is_abnormal (void)
+{
+    return s_is_abnormal;
+}
+
+bool
+exit_state_is_limited (void)
+{
+    return s_is_abnormal && s_longest_linger == 0;
+}
+
+int64_t
+exit_state_get_longest_linger (void)
+{
+    return s_longest_linger;
+}
+
+void
+exit_state_set_name (const char *name)
+{
+    uv_mutex_lock (&s_mutex);
+    strcpy (s_name, name);
+    uv_mutex_unlock (&s_mutex);
+}
+
+static void
+s_print_wait (const char *what, int peer, const char *name)
+{
+    char line [WAIT_NAME_SIZE + 300];
+    if (peer == ABSENT_PEER)
+        snprintf (line, sizeof (line), "czmq: waiting for %s. They are from %s, which is not connected. "
+            "Check that it is running and accepts this connection, or set linger: 0 to discard them.\n", what, name);
+    else
+        snprintf (line, sizeof (line), "czmq: waiting for %s. They are from %s, which must read while this process runs. "
+            "To limit the wait, set linger.\n", what, *name? name: "a closed socket to its peer");
+    system_write_stderr (line, strlen (line));
+}
+
+void
+exit_state_announce_queues (void)
+{
+    static const char unknown [] =
+        "czmq: waiting for queued messages to be delivered. Check that the peer is running and accepts this connection. "
+        "It must read while this process runs. If C code has opened a socket, close it. "
+        "The linger of their socket limits this wait.\n";
+    char name [WAIT_NAME_SIZE];
+    int peer = s_describe_wait? s_describe_wait (name, sizeof (name)): UNKNOWN_PEER;
+    if (peer == UNKNOWN_PEER)
+        system_write_stderr (unknown, sizeof (unknown) - 1);
+    else
+        s_print_wait ("queued messages to be delivered", peer, name);
+}
+
+void
+exit_state_announce_wait (void)
+{
+    if (atomic_exchange (&s_has_announced_wait, true))
+        return;
+    system_reset_signals ();
+    char name [WAIT_NAME_SIZE];
+    if (!s_describe_wait || s_describe_wait (name, sizeof (name)) != CONNECTED_PEER) {
+        uv_mutex_lock (&s_mutex);
+        strcpy (name, s_name);
+        uv_mutex_unlock (&s_mutex);
+    }
+    s_print_wait ("a peer to read the last messages", CONNECTED_PEER, name);
+}
+
+bool
+exit_state_has_announced_wait (void)
+{
+    return s_has_announced_wait;
+}
+
+static napi_value
+s_limit_exit (napi_env env, napi_callback_info info)
+{
+    (void) env;
+    (void) info;
+    s_is_abnormal = true;
+    return NULL;
+}
+
+static napi_value
+s_note_linger (napi_env env, napi_callback_info info)
+{
+    size_t count = 1;
+    napi_value argument;
+    int32_t linger;
+    CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, NULL));
+    CHECK (napi_get_value_int32 (env, argument, &linger));
+    int64_t longest = linger < 0? FOREVER: linger, known = s_longest_linger;
+    while (longest > known && !atomic_compare_exchange_weak (&s_longest_linger, &known, longest));
+    return NULL;
+}
+
+static napi_value
+s_announce_queues (napi_env env, napi_callback_info info)
+{
+    (void) env;
+    (void) info;
+    exit_state_announce_queues ();
+    return NULL;
+}
+
+const export_t exit_state_exports [] = {
+    { "limitExit", s_limit_exit },
+    { "noteLinger", s_note_linger },
+    { "announceQueues", s_announce_queues },
+    { NULL, NULL }
+};
+
+bool
+exit_state_init (void)
+{
+    return uv_mutex_init (&s_mutex) == 0;
+}
+
+void
+exit_state_configure (const functions_t *zmq)
+{
+    s_describe_wait = zmq->describe_wait;
+}

@@ -1,9 +1,12 @@
 import { posix } from 'node:path'
 import type { Source, Violation } from './source.ts'
 
-/** Finds circular imports, including imports of types. */
-export function findCircles(sources: readonly Source[]): Violation[] {
-  const imports = new Map(sources.map((source) => [source.path, resolveImports(source)]))
+/** Returns for each file the files that it imports, even if only for types. */
+export function listImports(sources: readonly Source[]): Map<string, Set<string>> {
+  return new Map(sources.map((source) => [source.path, resolveImports(source)]))
+}
+
+export function findCircles(imports: ReadonlyMap<string, ReadonlySet<string>>): Violation[] {
   const done = new Set<string>()
   const found: Violation[] = []
   const visit = (path: string, importChain: readonly string[]): void => {

@@ -374,6 +374,18 @@ describe('layer check', () => {
     assert.deepEqual(check(files), ['scripts/a.ts:1: imports itself by way of scripts/b/b.mjs'])
   })
 
+  it('reports C files that use each other, by a function or a variable, but not by a comment or a string', () => {
+    const checkLower = (body: string) =>
+      check({
+        'native/upper.c': 'int upper_count;\n\nvoid\nupper_run (void)\n{\n    lower_run ();\n}\n',
+        'native/io/lower.c': `void\nlower_run (void)\n{\n    ${body}\n}\n`,
+      })
+    const circle = ['native/io/lower.c:1: imports itself by way of native/upper.c']
+    assert.deepEqual(checkLower('upper_run ();'), circle)
+    assert.deepEqual(checkLower('upper_count++;'), circle)
+    assert.deepEqual(checkLower('puts ("upper_run");  //  upper_count'), [])
+  })
+
   it('ignores import statements inside strings and comments', () => {
     const text = "// import '../sockets/push.ts'\nexport const a = \"import '../sockets/push.ts'\""
     assert.deepEqual(check({ 'src/zctx/new.ts': text }), [])

@@ -4,16 +4,12 @@ import { platform } from '../../common/platform.ts'
 import { writeToStderr } from '../../common/stderr.ts'
 import { monotonicTime } from '../../common/timers.ts'
 import { native } from '../binding/native.ts'
-import { LINGER } from '../generated/constants.ts'
-import { isPatched, LINGER_MODE } from '../io/libzmq-build.ts'
-import { readInteger, writeInteger } from '../io/socket-option-access.ts'
+import { isPatched } from '../io/libzmq-build.ts'
 import { addon, unconfiguredAddon, usedAddon } from '../library/addon.ts'
 import { koffi } from '../library/koffi.ts'
-import { markLingerAsChosen } from '../records/attachments.ts'
-import { SocketField } from '../records/socket-record.ts'
+import { ABNORMAL_EXIT_TIMEOUT_MS, getLongestLinger } from '../records/chosen-linger.ts'
 import type { Pointer } from '../types.ts'
 import { startTerminating } from './context-end.ts'
-import { LINGER_MODES } from './default-linger.ts'
 import { isAbnormalExit, isNode, keepsExitCode, noteExit, takeFatalError } from './exit-cause.ts'
 import { finishAllAuthentication } from './zap-finish.ts'
 
@@ -26,8 +22,6 @@ import { finishAllAuthentication } from './zap-finish.ts'
  * same constants as this module.
  */
 
-/** How long an abnormal exit waits for an absent peer, in milliseconds. */
-const ABNORMAL_EXIT_TIMEOUT_MS = 5000
 /** The time in milliseconds for closing connections, in addition to the linger time. */
 const GRACE_PERIOD_MS = 1000
 /** The delay in milliseconds before a warning is printed and signals are allowed to kill the process. */
@@ -38,10 +32,6 @@ const WAITING_MESSAGE =
 const DISCARDED_MESSAGE =
   'czmq: queued messages were discarded, because no peer took them. Check that the peer is running and accepts this connection. To wait longer, set linger.\n'
 
-/** The open sockets of this thread for which the program has chosen to wait indefinitely. */
-const infiniteLingerSockets = new SocketField<true>()
-/** The longest linger that this thread has set; 0 unless it exceeds `ABNORMAL_EXIT_TIMEOUT_MS`. */
-let maxLingerMs = 0
 let exitStart = 0
 let hasWarned = false
 let hasReportedLoss = false
@@ -49,40 +39,6 @@ let hasWatches = false
 let hasConnectingServers = false
 /** CZMQ's own context, if the addon has watched one of its sockets. */
 let czmqContext: Pointer | null = null
-
-/** Records that the program has set the linger of a socket. */
-export function noteLinger(socket: Pointer): void {
-  const linger = readInteger(socket, LINGER) ?? 0
-  if (linger < 0) infiniteLingerSockets.set(socket, true)
-  else if (linger <= ABNORMAL_EXIT_TIMEOUT_MS) return
-  maxLingerMs = Math.max(maxLingerMs, linger < 0 ? Number.POSITIVE_INFINITY : linger)
-  addon()?.noteLinger(linger)
-}
-
-/**
- * Returns the linger that the program has set on a socket: Infinity for -1, and 0 for the default. It may also
- * return 0 for a linger below `ABNORMAL_EXIT_TIMEOUT_MS`.
- */
-export function chosenLinger(socket: Pointer): number {
-  if (maxLingerMs === 0) return 0
-  const linger = readInteger(socket, LINGER) ?? 0
-  return linger < 0 && infiniteLingerSockets.has(socket) ? Number.POSITIVE_INFINITY : Math.max(linger, 0)
-}
-
-/**
- * Shortens a socket's default (infinite) linger during an abnormal exit. Call it before closing the socket.
- *
- * Normally the exit just stops waiting after the time limit. But if the program has set a longer linger on
- * another socket, the exit waits for the whole context, because libzmq does not report on single sockets.
- * This socket must then have the limit as its own linger.
- */
-export function limitLingerBeforeClose(socket: Pointer): void {
-  if (infiniteLingerSockets.has(socket)) markLingerAsChosen(socket)
-  else if (maxLingerMs > 0 && isAbnormalExit() && readInteger(socket, LINGER) === -1) {
-    writeInteger(socket, LINGER, ABNORMAL_EXIT_TIMEOUT_MS)
-    if (isPatched()) writeInteger(socket, LINGER_MODE, LINGER_MODES.waitsForAnyPeer)
-  }
-}
 
 /** Starts the exit sequence. The `exit` listener calls it before anything is closed. */
 export function beginExit(code: unknown): void {
@@ -225,7 +181,7 @@ function computeDeadline(linger: number | null): number {
   if (linger !== null)
     return linger < 0 ? Number.POSITIVE_INFINITY : monotonicTime() + linger + GRACE_PERIOD_MS
   return isAbnormalExit()
-    ? exitStart + Math.max(ABNORMAL_EXIT_TIMEOUT_MS, maxLingerMs + GRACE_PERIOD_MS)
+    ? exitStart + Math.max(ABNORMAL_EXIT_TIMEOUT_MS, getLongestLinger() + GRACE_PERIOD_MS)
     : Number.POSITIVE_INFINITY
 }
 

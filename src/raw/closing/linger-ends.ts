@@ -7,8 +7,9 @@ import { native } from '../binding/native.ts'
 import { isPatched } from '../io/libzmq-build.ts'
 import { addon } from '../library/addon.ts'
 import { library } from '../library/library.ts'
+import { toDuration } from '../records/chosen-linger.ts'
 import type { Pointer } from '../types.ts'
-import { LINGER_MODES, type Linger } from './default-linger.ts'
+import { type Ending, LINGER_MODES } from './ending.ts'
 import { printDiscarded, waitAtExit } from './exit-wait.ts'
 
 /** Monotonic times in milliseconds, in memory that a context shares with its shadows and its threads. */
@@ -22,7 +23,8 @@ interface SharedEnds {
 const ENVIRONMENT_KEY = 'czmq:linger-ends'
 const LAST_END = 0
 const LAST_DEFAULT_END = 1
-const MAX_LINGER_MS = 2 ** 31 - 1
+/** The longest finite linger, about 25 days. */
+export const MAX_LINGER_MS: number = 2 ** 31 - 1
 /** The limits for inferring a loss, as in `native/threads/losses.c`. */
 const MIN_WAIT_MS = 100
 const MAX_DELAY_MS = 500
@@ -63,8 +65,8 @@ export function inheritLingerEnds(underlying: Pointer): LingerEnds {
 }
 
 /** Records that a socket is being closed. */
-export function noteLingering(ends: LingerEnds, { milliseconds, mode }: Linger): void {
-  const end = milliseconds < 0 ? Number.POSITIVE_INFINITY : monotonicTime() + milliseconds
+export function noteLingering(ends: LingerEnds, { milliseconds, mode }: Ending): void {
+  const end = monotonicTime() + toDuration(milliseconds)
   ends[LAST_END] = Math.max(ends[LAST_END] ?? 0, end)
   if (mode !== LINGER_MODES.chosen) ends[LAST_DEFAULT_END] = Math.max(ends[LAST_DEFAULT_END] ?? 0, end)
 }

@@ -1,19 +1,20 @@
-// Chooses the linger of a socket of the namespaces, and applies it just before the socket is closed, and during
-// `unbind` and `disconnect`. Otherwise, the socket's option keeps the value that the program expects.
+// Collects the facts for `chooseEnding`, and applies its result: just before a socket is closed, and during `unbind`
+// and `disconnect`. Otherwise, the socket's option keeps the value that the program expects.
 
 import { getEnvironmentData, isMainThread, setEnvironmentData } from 'node:worker_threads'
-import { LINGER } from '../generated/constants.ts'
+import { LINGER, TYPE } from '../generated/constants.ts'
 import { ENDING_MODE, isPatched, LINGER_MODE } from '../io/libzmq-build.ts'
 import { readInteger, writeInteger } from '../io/socket-option-access.ts'
 import { addon } from '../library/addon.ts'
-import { markLingerAsChosen } from '../records/attachments.ts'
-import { attachmentOf, attachments } from '../records/endpoints.ts'
-import { tellOwnPeers } from '../records/own-peers.ts'
+import { chosenLingers, getLongestLinger, hasChosenNoLimit, toDuration } from '../records/chosen-linger.ts'
+import { type Attachment, attachmentOf, attachments } from '../records/endpoints.ts'
+import { countOwnPeers, tellOwnPeers } from '../records/own-peers.ts'
 import { SocketField } from '../records/socket-record.ts'
+import { zapServerOf } from '../records/zap-servers.ts'
 import type { Pointer } from '../types.ts'
-import { findDefaultLinger, LINGER_MODES, type Linger } from './default-linger.ts'
-import { limitLingerBeforeClose } from './exit-wait.ts'
-import { getGlobalLingerEnds, type LingerEnds, noteLingering } from './linger-ends.ts'
+import { chooseEnding, type Ending, type EndingFacts, LINGER_MODES } from './ending.ts'
+import { isAbnormalExit } from './exit-cause.ts'
+import { getGlobalLingerEnds, type LingerEnds, MAX_LINGER_MS, noteLingering } from './linger-ends.ts'
 import { setTrackedLinger } from './worker-cleanup.ts'
 
 /** The state of a `zctx_t` that concerns the linger of its sockets. */
@@ -38,7 +39,6 @@ interface LingerState {
   readonly initialLinger: number
   /** Whether the first value comes from `zsys.setLinger`. */
   readonly hasZsysLinger: boolean
-  hasOwnLinger: boolean
 }
 
 /** What the program has set for the global context. Later workers inherit it. */
@@ -74,7 +74,7 @@ export function registerSocket(socket: Pointer, context: LingerContext | null, p
   const initialLinger = readInteger(socket, LINGER) ?? 0
   const isSetInZsys = getGlobalSettings().isSetInZsys === true || process.env.ZSYS_LINGER !== undefined
   const hasZsysLinger = context === null && (initialLinger !== 0 || isSetInZsys)
-  states.set(socket, { pointer, context, initialLinger, hasZsysLinger, hasOwnLinger: false })
+  states.set(socket, { pointer, context, initialLinger, hasZsysLinger })
 }
 
 /** Whether this thread has opened a socket, and chooses its linger here. */
@@ -82,44 +82,55 @@ export function isRegistered(socket: Pointer): boolean {
   return states.has(socket)
 }
 
-/** Records that the program has set a socket's linger. */
-export function noteOwnLinger(socket: Pointer): void {
+/** A socket of the namespaces knows its context, and ignores that context's default linger, which is 0. */
+function findFacts(socket: Pointer, context: LingerContext | null = null): EndingFacts {
   const state = states.get(socket)
-  if (!state) return
-  state.hasOwnLinger = true
-  planWorkerCleanup(socket)
+  const attachment = attachments.get(socket)
+  const overriding = state && !state.context?.isLingerSet ? null : (state?.context ?? context)
+  return {
+    type: readInteger(socket, TYPE) ?? -1,
+    level: state ? 'namespace' : 'class',
+    chosenLinger: findChosenLinger(socket, state),
+    contextLinger: overriding?.linger ?? null,
+    endpoints: classifyEndpoints(attachment),
+    isUnsafeServer: !isPatched() && attachment?.hasConnected === true && zapServerOf(socket) !== null,
+    isExitProlonged: isAbnormalExit() && getLongestLinger() > 0,
+    isPatched: isPatched(),
+  }
 }
 
-function usesNetwork(socket: Pointer): boolean {
-  return Boolean(attachments.get(socket)?.history.length)
+function classifyEndpoints(attachment: Attachment | undefined): EndingFacts['endpoints'] {
+  if (!attachment?.history.length) return 'no network'
+  return attachment.hasConnected && countOwnPeers(attachment) > 0 ? 'own peers' : 'network'
 }
 
-function chooseLinger(socket: Pointer, state: LingerState): Linger {
-  const milliseconds = findChosenLinger(socket, state)
-  if (milliseconds === null && usesNetwork(socket)) return findDefaultLinger(socket, attachmentOf(socket))
-  return { milliseconds: milliseconds ?? 0, mode: LINGER_MODES.chosen }
-}
-
-/** A context's linger overrides its sockets', except for the global context, which all modules share. */
-function findChosenLinger(socket: Pointer, state: LingerState): number | null {
-  const { context, initialLinger } = state
-  if (context?.isLingerSet) return context.linger
+/** The global context's linger is only a default for its sockets, because all modules share that context. */
+function findChosenLinger(socket: Pointer, state: LingerState | undefined): number | null {
   const linger = readInteger(socket, LINGER) ?? 0
-  if (state.hasOwnLinger || linger !== initialLinger) return linger
-  if (context) return null
-  return getGlobalSettings().linger ?? (state.hasZsysLinger ? initialLinger : null)
+  if (!state) return linger !== -1 || hasChosenNoLimit(socket) ? linger : null
+
+  if (chosenLingers.has(socket) || linger !== state.initialLinger) return linger
+  if (state.context) return null
+  return getGlobalSettings().linger ?? (state.hasZsysLinger ? linger : null)
+}
+
+/** Returns false if the socket's context was terminated. */
+function writeEnding(socket: Pointer, { milliseconds, mode }: Ending, modeOption: number): boolean {
+  if (writeInteger(socket, LINGER, milliseconds) !== 0) return false
+  if (isPatched()) writeInteger(socket, modeOption, mode)
+  return true
 }
 
 /** Tells the addon how to close the socket if this worker is terminated. */
 export function planWorkerCleanup(socket: Pointer): void {
   const state = isMainThread ? undefined : states.get(socket)
-  if (!state || !usesNetwork(socket)) return
-  const { milliseconds, mode } = chooseLinger(socket, state)
-  setTrackedLinger([state.pointer], milliseconds, isPatched() ? mode : LINGER_MODES.chosen)
+  const ending = state && attachments.get(socket)?.history.length ? chooseEnding(findFacts(socket)) : null
+  if (!state || !ending) return
+  setTrackedLinger([state.pointer], ending.milliseconds, isPatched() ? ending.mode : LINGER_MODES.chosen)
 
   const { context } = state
   if (!context?.underlying || context.isLingerSet) return
-  const longest = Math.max(context.longestLinger, milliseconds < 0 ? Number.POSITIVE_INFINITY : milliseconds)
+  const longest = Math.max(context.longestLinger, toDuration(ending.milliseconds))
   context.longestLinger = longest
   setTrackedLinger([context.underlying], Number.isFinite(longest) ? longest : -1)
 }
@@ -127,40 +138,43 @@ export function planWorkerCleanup(socket: Pointer): void {
 /** Calls `end`, which unbinds or disconnects a socket, so that it treats the queues as a close would. */
 export function endWithLinger(socket: Pointer, end: () => void): void {
   tellOwnPeers(socket)
-  const state = states.get(socket)
-  if (!state || !isPatched()) {
+  const ending = states.has(socket) && isPatched() ? chooseEnding(findFacts(socket)) : null
+  if (!ending) {
     end()
     return
   }
 
-  const shown = readInteger(socket, LINGER) ?? 0
-  const { milliseconds, mode } = chooseLinger(socket, state)
-  writeInteger(socket, LINGER, milliseconds)
-  writeInteger(socket, ENDING_MODE, mode)
+  const shown = { milliseconds: readInteger(socket, LINGER) ?? 0, mode: LINGER_MODES.chosen }
+  writeEnding(socket, ending, ENDING_MODE)
   try {
     end()
   } finally {
-    writeInteger(socket, LINGER, shown)
-    writeInteger(socket, ENDING_MODE, LINGER_MODES.chosen)
+    writeEnding(socket, shown, ENDING_MODE)
   }
 }
 
-/** Sets the linger of a socket that is about to be closed. Returns false if it is not one of the namespaces. */
-export function applyLinger(socket: Pointer): boolean {
+/** Sets the linger of a socket that is about to be closed. A socket of `C` or of the classes needs its `context`. */
+export function applyEnding(socket: Pointer, context: LingerContext | null = null): void {
   const state = states.get(socket)
-  if (!state) return false
+  if (!state && !context) return
+  const facts = findFacts(socket, context)
+  if (!state && context && getLongestLinger() > 0)
+    context.longestLinger = Math.max(context.longestLinger, toDuration(facts.chosenLinger ?? 0))
+  const ending = chooseEnding(facts)
+  if (!ending) return
 
-  const linger = chooseLinger(socket, state)
-  const { milliseconds, mode } = linger
-  limitLingerBeforeClose(socket)
-  if (writeInteger(socket, LINGER, milliseconds) !== 0) return true
-  if (milliseconds < 0) markLingerAsChosen(socket)
-  if (usesNetwork(socket) && milliseconds !== 0)
-    noteLingering(state.context?.lingerEnds ?? getGlobalLingerEnds(), linger)
-  if (isPatched()) writeInteger(socket, LINGER_MODE, mode)
-  if (mode === LINGER_MODES.chosen) return true
+  // libzmq and the addon take -1 for the default, which exit may limit. So a chosen -1 becomes the longest linger
+  const milliseconds =
+    ending.milliseconds < 0 && attachments.has(socket) ? MAX_LINGER_MS : ending.milliseconds
+  if (!writeEnding(socket, { milliseconds, mode: ending.mode }, LINGER_MODE)) return
+  if (state && facts.endpoints !== 'no network' && milliseconds !== 0)
+    noteLingeringSocket(socket, state, ending)
+}
 
+/** Tells exit how long to wait for a socket of the namespaces. */
+function noteLingeringSocket(socket: Pointer, { context }: LingerState, ending: Ending): void {
+  noteLingering(context?.lingerEnds ?? getGlobalLingerEnds(), ending)
+  if (ending.mode === LINGER_MODES.chosen) return
   attachmentOf(socket).hasDefaultLinger = true
-  addon()?.noteDefaultLinger(milliseconds)
-  return true
+  addon()?.noteDefaultLinger(ending.milliseconds)
 }

@@ -134,7 +134,7 @@ export function hasWorkerCleanup(): boolean {
 /**
  * Updates the linger that worker cleanup uses for these contexts and sockets.
  *
- * @param mode - The mode of a default linger, from `default-linger.ts`.
+ * @param mode - The mode of a default linger, from `ending.ts`.
  */
 export function setTrackedLinger(addresses: Iterable<Pointer>, linger: number | null, mode = 0): void {
   const found = workerAddon()

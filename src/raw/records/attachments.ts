@@ -1,6 +1,6 @@
 import { platform } from '../../common/platform.ts'
 import { DISH, LINGER, PULL, STREAM, SUB } from '../generated/constants.ts'
-import { readInteger, writeInteger } from '../io/socket-option-access.ts'
+import { readInteger } from '../io/socket-option-access.ts'
 import { releaseEndedPipes, typeOf } from '../io/socket-state.ts'
 import { addon } from '../library/addon.ts'
 import { library } from '../library/library.ts'
@@ -17,9 +17,6 @@ import { parsePlace, tellOwnPeers } from './own-peers.ts'
  */
 const TYPES_WITHOUT_DELIVERY: readonly number[] = [PULL, SUB, DISH, STREAM]
 
-/** The longest finite linger, about 25 days. */
-const MAX_LINGER_MS = 2 ** 31 - 1
-
 let cachedMustInferLinger: boolean | undefined
 
 /**
@@ -30,16 +27,6 @@ function mustInferLinger(): boolean {
   cachedMustInferLinger ??=
     !platform.isWindows && addon() !== null && !library().has('zmq_set_linger_handler')
   return cachedMustInferLinger
-}
-
-/**
- * Replaces a linger of -1 with the longest finite linger. Call it before closing a socket whose linger
- * the program has set explicitly. The addon cannot distinguish an explicit -1 from the default, and by
- * default it waits only a limited time for an inactive peer at process exit.
- */
-export function markLingerAsChosen(socket: Pointer): void {
-  if (!attachments.has(socket)) return
-  if (readInteger(socket, LINGER) === -1) writeInteger(socket, LINGER, MAX_LINGER_MS)
 }
 
 /**

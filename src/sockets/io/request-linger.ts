@@ -1,6 +1,6 @@
-import { chosenLinger } from '../../raw/closing/exit-wait.ts'
 import { LINGER } from '../../raw/generated/constants.ts'
 import { readInteger, writeInteger } from '../../raw/io/socket-option-access.ts'
+import { hasChosenNoLimit } from '../../raw/records/chosen-linger.ts'
 import type { Core } from './core.ts'
 
 const DEFAULT_LINGER = -1
@@ -20,7 +20,7 @@ export class RequestLinger {
   /** Suspends the default linger. One that the program has set stays. */
   suspend(): void {
     const { closed, isBorrowed, pointer } = this.#core
-    if (closed || isBorrowed || readInteger(pointer, LINGER) !== DEFAULT_LINGER || chosenLinger(pointer) > 0)
+    if (closed || isBorrowed || readInteger(pointer, LINGER) !== DEFAULT_LINGER || hasChosenNoLimit(pointer))
       return
     writeInteger(pointer, LINGER, 0)
     this.#isSuspended = true

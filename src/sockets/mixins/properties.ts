@@ -140,7 +140,6 @@ function applyToQueues(socket: Socket, property: OptionProperty): void {
   if (property === classProperties.sendTimeout || property === classProperties.receiveTimeout)
     core.forgetTimeouts()
   else if (property === classProperties.conflate) sender.writer.resetMultipartCheck()
-  else if (property === generalProperties.linger) sender.hasChosenLinger = true
   else if (property === classProperties.handover)
     core.eventReader.hasHandover = readOption(socket, '', property) === true
   if (removesConnections(socket, property)) core.eventReader.expectRemovedConnections()

@@ -20,25 +20,32 @@ addon_throw (napi_env env, const char *message)
 }
 
 napi_status
-addon_read_address_and_linger (napi_env env, napi_callback_info info, instance_t **instance, void **address, int32_t *linger)
+addon_read_arguments (napi_env env, napi_callback_info info, instance_t **instance, size_t addresses, void **address, size_t numbers, int32_t *number)
 {
-    size_t count = 2;
-    napi_value arguments [2];
-    napi_valuetype type;
-    uint64_t value = 0;
-    bool lossless;
+    size_t count = 5;
+    napi_value arguments [5];
     napi_status status = napi_get_cb_info (env, info, &count, arguments, NULL, (void **) instance);
-    if (status == napi_ok)
-        status = napi_get_value_bigint_uint64 (env, arguments [0], &value, &lossless);
-    if (status == napi_ok)
-        status = napi_typeof (env, arguments [1], &type);
-    *linger = OWN_LINGER;
-    if (status == napi_ok && type != napi_null && type != napi_undefined)
-        status = napi_get_value_int32 (env, arguments [1], linger);
-    if (status == napi_ok && (value == 0 || !(*instance)->configured))
-        status = napi_invalid_arg;
-    *address = (void *) (uintptr_t) value;
-    return status;
+    for (size_t index = 0; status == napi_ok && index < addresses; index++) {
+        uint64_t value = 0;
+        bool lossless;
+        status = napi_get_value_bigint_uint64 (env, arguments [index], &value, &lossless);
+        address [index] = (void *) (uintptr_t) value;
+    }
+    for (size_t index = 0; status == napi_ok && index < numbers; index++) {
+        napi_valuetype type;
+        number [index] = OWN_LINGER;
+        status = napi_typeof (env, arguments [addresses + index], &type);
+        if (status == napi_ok && type != napi_null)
+            status = napi_get_value_int32 (env, arguments [addresses + index], &number [index]);
+    }
+    return status == napi_ok && (count != addresses + numbers || !(*instance)->configured)? napi_invalid_arg: status;
+}
+
+napi_status
+addon_read_address (napi_env env, napi_callback_info info, instance_t **instance, void **address, size_t numbers, int32_t *number)
+{
+    napi_status status = addon_read_arguments (env, info, instance, 1, address, numbers, number);
+    return status == napi_ok && !*address? napi_invalid_arg: status;
 }
 
 uint64_t *
@@ -64,18 +71,15 @@ s_free_bound (napi_env env, void *data, void *hint)
 napi_value
 addon_bind_to_socket (napi_env env, napi_callback_info info, const char *name, napi_callback callback)
 {
-    size_t count = 1;
-    napi_value argument, function;
     instance_t *instance;
-    uint64_t socket;
-    bool lossless;
-    CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, (void **) &instance));
-    CHECK (napi_get_value_bigint_uint64 (env, argument, &socket, &lossless));
-    bound_socket_t *self = instance->configured? (bound_socket_t *) malloc (sizeof (bound_socket_t)): NULL;
+    void *socket;
+    napi_value function;
+    CHECK (addon_read_arguments (env, info, &instance, 1, &socket, 0, NULL));
+    bound_socket_t *self = (bound_socket_t *) malloc (sizeof (bound_socket_t));
     if (!self)
-        return addon_throw (env, "cannot bind a function to the socket: out of memory, or configure was not called");
+        return addon_throw (env, "out of memory");
     self->instance = instance;
-    self->socket = (void *) (uintptr_t) socket;
+    self->socket = socket;
     if (napi_create_function (env, name, NAPI_AUTO_LENGTH, callback, self, &function) != napi_ok
     ||  napi_add_finalizer (env, function, self, s_free_bound, NULL, NULL) != napi_ok) {
         free (self);

@@ -106,11 +106,9 @@ s_limit_exit (napi_env env, napi_callback_info info)
 static napi_value
 s_note_linger (napi_env env, napi_callback_info info)
 {
-    size_t count = 1;
-    napi_value argument;
+    instance_t *instance;
     int32_t linger;
-    CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, NULL));
-    CHECK (napi_get_value_int32 (env, argument, &linger));
+    CHECK (addon_read_arguments (env, info, &instance, 0, NULL, 1, &linger));
     int64_t longest = linger < 0? FOREVER: linger, known = s_longest_linger;
     while (longest > known && !atomic_compare_exchange_weak (&s_longest_linger, &known, longest));
     return NULL;

@@ -36,8 +36,7 @@ s_own (napi_env env, napi_callback_info info)
 {
     instance_t *instance;
     void *address;
-    int32_t none;
-    CHECK (addon_read_address_and_linger (env, info, &instance, &address, &none));
+    CHECK (addon_read_address (env, info, &instance, &address, 0, NULL));
     uv_mutex_lock (&s_mutex);
     ownership_t **link = s_find_link (address);
     if (!*link)
@@ -56,8 +55,7 @@ s_disown (napi_env env, napi_callback_info info)
 {
     instance_t *instance;
     void *address;
-    int32_t none;
-    CHECK (addon_read_address_and_linger (env, info, &instance, &address, &none));
+    CHECK (addon_read_address (env, info, &instance, &address, 0, NULL));
     uv_mutex_lock (&s_mutex);
     ownership_t **link = s_find_link (address), *found = *link;
     if (found && found->owner == instance)
@@ -74,9 +72,8 @@ s_is_elsewhere (napi_env env, napi_callback_info info)
 {
     instance_t *instance;
     void *address;
-    int32_t none;
     napi_value js_result;
-    CHECK (addon_read_address_and_linger (env, info, &instance, &address, &none));
+    CHECK (addon_read_address (env, info, &instance, &address, 0, NULL));
     uv_mutex_lock (&s_mutex);
     ownership_t *found = *s_find_link (address);
     bool elsewhere = found && found->owner != instance;

@@ -1,11 +1,11 @@
 //  Exports the functions of worker-cleanup.c to JavaScript.
 //
-//      openSocket (kind: number, context: bigint, type: number, linger)
+//      openSocket (context: bigint, kind: number, type: number, linger)
 //          returns a socket, or -errno; `kind` is a kind_t, and context 0n is CZMQ's own
 //      closeSocket (socket: bigint)
 //          closes a tracked socket; returns false if the socket is not tracked
-//      keepSocket (socket: bigint, poller: bigint | null)
-//          tracks a socket that was opened elsewhere; `poller` is the void ** of a poller to destroy first
+//      keepSocket (socket: bigint, poller: bigint)
+//          tracks a socket that was opened elsewhere; `poller` is the void ** of a poller to destroy first, or 0n
 //      keepLent (socket: bigint, list: bigint)
 //          instead of a socket, tracks the zlist_t ** whose destruction closes it
 //      openContext (linger)
@@ -35,23 +35,15 @@ s_create_socket (functions_t *zmq, kind_t kind, void *context, int type)
 static napi_value
 s_open_socket (napi_env env, napi_callback_info info)
 {
-    size_t count = 4;
-    napi_value arguments [4], js_result;
-    napi_valuetype linger_type;
     instance_t *instance;
-    uint64_t context;
-    int32_t kind, type, linger = OWN_LINGER;
-    bool lossless;
-    CHECK (napi_get_cb_info (env, info, &count, arguments, NULL, (void **) &instance));
-    CHECK (napi_get_value_int32 (env, arguments [0], &kind));
-    CHECK (napi_get_value_bigint_uint64 (env, arguments [1], &context, &lossless));
-    CHECK (napi_get_value_int32 (env, arguments [2], &type));
-    CHECK (napi_typeof (env, arguments [3], &linger_type));
-    if (linger_type != napi_null)
-        CHECK (napi_get_value_int32 (env, arguments [3], &linger));
-    if (!instance->configured || kind < PLAIN || kind > MONITOR)
+    void *context;
+    int32_t numbers [3];
+    napi_value js_result;
+    CHECK (addon_read_arguments (env, info, &instance, 1, &context, 3, numbers));
+    int32_t kind = numbers [0], type = numbers [1], linger = numbers [2];
+    if (kind < PLAIN || kind > MONITOR)
         return addon_throw (env, "openSocket was called with invalid arguments");
-    void *socket = s_create_socket (&instance->zmq, (kind_t) kind, (void *) (uintptr_t) context, type);
+    void *socket = s_create_socket (&instance->zmq, (kind_t) kind, context, type);
     if (!socket) {
         CHECK (napi_create_int32 (env, -instance->zmq.error_number (), &js_result));
         return js_result;
@@ -67,9 +59,8 @@ s_close_socket (napi_env env, napi_callback_info info)
 {
     instance_t *instance;
     void *socket;
-    int32_t none;
     napi_value js_result;
-    CHECK (addon_read_address_and_linger (env, info, &instance, &socket, &none));
+    CHECK (addon_read_address (env, info, &instance, &socket, 0, NULL));
     tracked_t *tracked = worker_cleanup_unlink (instance, socket);
     if (tracked)
         worker_cleanup_close (&instance->zmq, tracked);
@@ -81,57 +72,38 @@ s_close_socket (napi_env env, napi_callback_info info)
 static napi_value
 s_keep_socket (napi_env env, napi_callback_info info)
 {
-    size_t count = 2;
-    napi_value arguments [2];
-    napi_valuetype type;
     instance_t *instance;
-    uint64_t socket, poller = 0;
-    bool lossless;
-    CHECK (napi_get_cb_info (env, info, &count, arguments, NULL, (void **) &instance));
-    CHECK (napi_get_value_bigint_uint64 (env, arguments [0], &socket, &lossless));
-    CHECK (napi_typeof (env, arguments [1], &type));
-    if (type != napi_null)
-        CHECK (napi_get_value_bigint_uint64 (env, arguments [1], &poller, &lossless));
-    if (!instance->configured || socket == 0 || (poller && !instance->zmq.poller_destroy))
+    void *addresses [2];
+    CHECK (addon_read_arguments (env, info, &instance, 2, addresses, 0, NULL));
+    void *socket = addresses [0], *poller = addresses [1];
+    if (!socket || (poller && !instance->zmq.poller_destroy))
         return addon_throw (env, "keepSocket was called with invalid arguments");
-    tracked_t *tracked = worker_cleanup_track (instance, (void *) (uintptr_t) socket, PLAIN, OWN_LINGER);
+    tracked_t *tracked = worker_cleanup_track (instance, socket, PLAIN, OWN_LINGER);
     if (!tracked)
         return addon_throw (env, "out of memory");
-    tracked->poller = (void *) (uintptr_t) poller;
+    tracked->poller = poller;
     return NULL;
 }
 
 static napi_value
 s_keep_lent (napi_env env, napi_callback_info info)
 {
-    size_t count = 2;
-    napi_value arguments [2];
     instance_t *instance;
-    uint64_t socket, list;
-    bool lossless;
-    CHECK (napi_get_cb_info (env, info, &count, arguments, NULL, (void **) &instance));
-    CHECK (napi_get_value_bigint_uint64 (env, arguments [0], &socket, &lossless));
-    CHECK (napi_get_value_bigint_uint64 (env, arguments [1], &list, &lossless));
-    if (!worker_cleanup_track (instance, (void *) (uintptr_t) list, LENT, OWN_LINGER))
+    void *addresses [2];
+    CHECK (addon_read_arguments (env, info, &instance, 2, addresses, 0, NULL));
+    if (!worker_cleanup_track (instance, addresses [1], LENT, OWN_LINGER))
         return addon_throw (env, "out of memory");
-    worker_cleanup_forget (instance, (void *) (uintptr_t) socket);
+    worker_cleanup_forget (instance, addresses [0]);
     return NULL;
 }
 
 static napi_value
 s_open_context (napi_env env, napi_callback_info info)
 {
-    size_t count = 1;
-    napi_value argument, result;
-    napi_valuetype type;
     instance_t *instance;
-    int32_t linger = OWN_LINGER;
-    CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, (void **) &instance));
-    CHECK (napi_typeof (env, argument, &type));
-    if (type != napi_null)
-        CHECK (napi_get_value_int32 (env, argument, &linger));
-    if (!instance->configured)
-        return addon_throw (env, "openContext was called before configure");
+    int32_t linger;
+    napi_value result;
+    CHECK (addon_read_arguments (env, info, &instance, 0, NULL, 1, &linger));
     void *context = instance->zmq.ctx_new ();
     if (!context) {
         CHECK (napi_create_int32 (env, -instance->zmq.error_number (), &result));
@@ -160,18 +132,14 @@ s_keep_shared (napi_env env, napi_callback_info info)
 static napi_value
 s_set_linger (napi_env env, napi_callback_info info)
 {
-    size_t count = 3;
-    napi_value arguments [3];
     instance_t *instance;
     void *address;
-    int32_t linger, mode;
-    CHECK (addon_read_address_and_linger (env, info, &instance, &address, &linger));
-    CHECK (napi_get_cb_info (env, info, &count, arguments, NULL, NULL));
-    CHECK (napi_get_value_int32 (env, arguments [2], &mode));
+    int32_t numbers [2];
+    CHECK (addon_read_address (env, info, &instance, &address, 2, numbers));
     tracked_t *tracked = *worker_cleanup_find_link (instance, address);
     if (tracked) {
-        tracked->linger = linger;
-        tracked->linger_mode = mode;
+        tracked->linger = numbers [0];
+        tracked->linger_mode = numbers [1];
     }
     return NULL;
 }
@@ -183,7 +151,7 @@ s_end_context (napi_env env, napi_callback_info info)
     void *context;
     int32_t linger;
     napi_value js_result;
-    CHECK (addon_read_address_and_linger (env, info, &instance, &context, &linger));
+    CHECK (addon_read_address (env, info, &instance, &context, 1, &linger));
     context_end_t *ending = context_end_new (&instance->zmq, context, linger, false);
     uint32_t id = ending? ending->id: 0;
     free (worker_cleanup_unlink (instance, context));
@@ -198,8 +166,7 @@ s_forget (napi_env env, napi_callback_info info)
 {
     instance_t *instance;
     void *address;
-    int32_t none;
-    CHECK (addon_read_address_and_linger (env, info, &instance, &address, &none));
+    CHECK (addon_read_address (env, info, &instance, &address, 0, NULL));
     free (worker_cleanup_unlink (instance, address));
     actor_forget (instance, address);
     return NULL;

@@ -109,7 +109,7 @@ const spareCells: Pointer[] = []
 export function closeAtThreadEnd(socket: Pointer, poller?: Pointer): void {
   const workerAddon = isMainThread ? null : addon()
   if (workerAddon) {
-    workerAddon.keepSocket(socket, poller ?? null)
+    workerAddon.keepSocket(socket, poller ?? 0n)
     return
   }
 

@@ -28,7 +28,7 @@ function workerAddon(): Addon | null {
  * @param linger - The context's linger. Unless it is null, it overrides the socket's when the worker ends.
  */
 export function openSocket(context: Pointer, type: number, linger: number | null): Pointer<'void'> | null {
-  const opened = workerAddon()?.openSocket(TRACKED_KIND.plain, context, type, linger)
+  const opened = workerAddon()?.openSocket(context, TRACKED_KIND.plain, type, linger)
   return withoutRecord(opened === undefined ? native.zmq_socket(context, type) : pointerOrNull(opened))
 }
 
@@ -37,7 +37,7 @@ export function openSocket(context: Pointer, type: number, linger: number | null
  * event.
  */
 export function openMonitorPair(context: Pointer): Pointer | null {
-  const opened = workerAddon()?.openSocket(TRACKED_KIND.monitor, context, PAIR, null)
+  const opened = workerAddon()?.openSocket(context, TRACKED_KIND.monitor, PAIR, null)
   return withoutRecord(opened === undefined ? native.zmq_socket(context, PAIR) : pointerOrNull(opened))
 }
 
@@ -53,7 +53,7 @@ export function closeSocket(socket: Pointer): void {
  * Like {@link openSocket}, in CZMQ's own context. CZMQ counts the socket, so that it can shut down cleanly.
  */
 export function openCzmqSocket(type: number): Pointer<'void'> | null {
-  const opened = workerAddon()?.openSocket(TRACKED_KIND.counted, 0n, type, null)
+  const opened = workerAddon()?.openSocket(0n, TRACKED_KIND.counted, type, null)
   return withoutRecord(opened === undefined ? native.zsys_socket(type, null, 0) : pointerOrNull(opened))
 }
 
@@ -66,7 +66,7 @@ export function closeCzmqSocket(socket: Pointer): void {
 
 /** Opens a `zsock_t`. libczmq aborts the process if the socket cannot be created. */
 export function openZsock(type: number): Pointer<'zsock_t'> {
-  const opened = workerAddon()?.openSocket(TRACKED_KIND.zsock, 0n, type, null)
+  const opened = workerAddon()?.openSocket(0n, TRACKED_KIND.zsock, type, null)
   const zsock = opened === undefined ? native.zsock_new(type) : cast<'zsock_t'>(opened as unknown as Pointer)
   dropRecord(native.zsock_resolve(zsock) ?? zsock)
   return zsock

@@ -31,7 +31,7 @@ describe('json', () => {
     const latin1 = Buffer.from('"München"', 'latin1')
     await push.sendMany([latin1, latin1, '"München \uFFFD"'])
 
-    const refusal = { code: 'ERR_CZMQ_JSON', message: /UTF-8/, frames: [latin1] }
+    const refusal = { code: 'ERR_CZMQ_JSON', message: /UTF-8.*decode the error's frames/, frames: [latin1] }
     await assert.rejects(pull.receiveJson(), refusal)
     await assert.rejects(pull.json().next(), refusal)
     assert.equal((await pull.json().next()).value?.value, 'München \uFFFD')

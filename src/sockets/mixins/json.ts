@@ -23,10 +23,9 @@ export function parseJson<T>(socket: Socket, frames: ReceivedMessage): JsonMessa
     return { value, frames }
   } catch (cause) {
     if (!socket.closed && socket.type === REP) replyAtNextReceive(internals(socket))
-    throw new CzmqError('ERR_CZMQ_JSON', 'The last frame of the message is not JSON in UTF-8', {
-      frames,
-      cause,
-    })
+    const message =
+      "The last frame of the message is not JSON in UTF-8. Fix the sender, or decode the error's frames yourself"
+    throw new CzmqError('ERR_CZMQ_JSON', message, { frames, cause })
   }
 }
 

@@ -25,6 +25,13 @@ export function createTimeoutError(
     : createUnavailableError(`No service responds ${text}`, cause)
 }
 
+/** Returns the error for a call that has timed out while it waited behind a large message. */
+export function createHeldBackError({ timeout }: PendingCall): Timeout {
+  return new Timeout(
+    `There was no reply within ${Math.round(timeout)} ms, because the call waited behind a large call. Await that call first, or raise the timeout`,
+  )
+}
+
 /** Returns the error for a sent call whose connection was lost. */
 export function createInFlightError(): RemoteError {
   return new ConnectionLost('The connection was lost while the call was in flight')

@@ -43,7 +43,10 @@ describe('a call that waits behind an upload', () => {
     const controller = new AbortController()
     const paying = call(files, { signal: controller.signal }).pay()
     await locks.put('renewal')
-    await assert.rejects(call(files, { timeout: 50 }).put('late'), Timeout)
+    await assert.rejects(call(files, { timeout: 50 }).put('late'), {
+      name: 'Timeout',
+      message: /waited behind a large call\. Await that call first, or raise the timeout/,
+    })
     controller.abort()
     await assert.rejects(paying, Cancelled)
     assert.deepEqual(made, ['renewal'])

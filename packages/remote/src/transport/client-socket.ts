@@ -57,8 +57,12 @@ export interface ClientSocket {
    * most recently sent messages.
    */
   readonly resetsOnClose?: boolean
+  /** Whether the socket splits joined frames. Direct sockets have no need of them, because they join their writes. */
+  readonly acceptsJoined?: boolean
   /** Begins to connect; throws if that fails at once. */
   begin(): void
+  /** Lets the socket join messages, because the daemon accepts that. */
+  startJoining?(): void
   /** Returns whether the message was accepted for sending. */
   send(frames: Frame[]): boolean
   /** Sends a last message, and closes. */

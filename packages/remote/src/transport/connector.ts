@@ -263,6 +263,16 @@ export class Connector {
     socket.close()
   }
 
+  /** Whether the current connection can receive joined messages. */
+  get acceptsJoined(): boolean {
+    return this.#connection?.acceptsJoined === true
+  }
+
+  /** Lets the current connection send joined messages. */
+  startJoining(): void {
+    this.#connection?.startJoining?.()
+  }
+
   /** Returns whether the message was accepted for sending. */
   send(frames: Frame[]): boolean {
     if (this.#firstSentHeader === undefined) this.#firstSentHeader = frames[2]

@@ -1,5 +1,5 @@
 import type { Context } from 'czmq'
-import type { Frame } from '../protocol/messages.ts'
+import type { Frame, Send } from '../protocol/messages.ts'
 import type { ServerSecurity } from './curve.ts'
 import { MAX_FRAME_BYTES } from './fragmentation.ts'
 import type { Heartbeat } from './heartbeat.ts'
@@ -22,8 +22,13 @@ export interface IncomingMessage {
  *
  * @param hasMore - Whether reading stopped at a limit. If so, more messages may be waiting.
  * @param waited - The messages waited at least this many milliseconds before they were read.
+ * @returns A promise if the next read must wait. That happens only after joined frames, and so only on libzmq.
  */
-export type MessageListener = (messages: readonly IncomingMessage[], hasMore: boolean, waited: number) => void
+export type MessageListener = (
+  messages: readonly IncomingMessage[],
+  hasMore: boolean,
+  waited: number,
+) => unknown
 
 /**
  * The implementation that carries the messages: direct sockets, which bypass libzmq, or libzmq's I/O thread.
@@ -118,6 +123,14 @@ export abstract class ServerSocket {
 
   /** Sends a message whose first frame is a routing id. Returns false if that client is not connected. */
   abstract send(frames: Frame[]): boolean
+
+  /**
+   * Returns a function that sends to a client that accepts joined frames, or null if this socket does not join
+   * messages.
+   */
+  createJoiningSend(_routingId: Buffer): Send | null {
+    return null
+  }
 
   /**
    * Sends a message to a client. Returns a marker that shows when all earlier messages to that client have left

@@ -1,0 +1,84 @@
+import { performance } from 'node:perf_hooks'
+import { toLine } from '../../protocol/joined.ts'
+import type { Frame, Send } from '../../protocol/messages.ts'
+
+/** The message that makes libzmq write the lines that it holds. It does not reach the peer. */
+const FLUSH = ''
+/**
+ * Messages within this time begin a burst. A longer burst is written in parts, so that the peer works meanwhile.
+ * Direct sockets have the same limit.
+ */
+const BATCH_WINDOW_MS = 0.2
+
+/** The way to one peer, on a socket for which `enableJoining` has succeeded. */
+interface JoiningRoute {
+  sendMessage: Send
+  /** Sends a message of one frame. */
+  sendLine(line: string): boolean
+  /** Returns how often the socket has been read. */
+  countReads(): number
+}
+
+/**
+ * Sends to a peer that accepts joined frames. A message that follows a read or a pause is sent at once, by itself.
+ * Any other begins a burst, which lasts until `process.nextTick`. libzmq holds a burst's messages until then, but for
+ * at most 5 ms, and joins them.
+ *
+ * After a burst of several messages, the next message begins a burst, too. Otherwise each round trip would split
+ * one call off its group. libzmq still writes it at once if it follows a pause of 5 ms.
+ */
+export class Joiner {
+  readonly #route: JoiningRoute
+  #burstLength = 0
+  #expectsBurst = false
+  /** When the last message was sent by itself, and the number of reads until then. */
+  #sentAt = 0
+  #readCount = -1
+  /** When the oldest line that libzmq may hold was sent. */
+  #heldSince: number | null = null
+
+  constructor(route: JoiningRoute) {
+    this.#route = route
+  }
+
+  /** Returns whether the message was accepted for sending. */
+  send(frames: Frame[]): boolean {
+    const now = performance.now()
+    const line = this.#isInBurst(now) ? toLine(frames) : null
+    return line === null ? this.#sendAlone(frames) : this.#hold(line, now)
+  }
+
+  #isInBurst(now: number): boolean {
+    if (this.#expectsBurst || this.#burstLength > 0) return true
+    return this.#readCount === this.#route.countReads() && now - this.#sentAt < BATCH_WINDOW_MS
+  }
+
+  /** Sends an ordinary message, before which libzmq writes the lines that it holds. */
+  #sendAlone(frames: Frame[]): boolean {
+    const isSent = this.#route.sendMessage(frames)
+    this.#sentAt = performance.now()
+    this.#readCount = this.#route.countReads()
+    this.#heldSince = null
+    return isSent
+  }
+
+  #hold(line: string, now: number): boolean {
+    if (!this.#route.sendLine(line)) return false
+    if (this.#burstLength++ === 0) process.nextTick(this.#endBurst)
+    this.#heldSince ??= now
+    if (now - this.#heldSince >= BATCH_WINDOW_MS) this.#flush()
+    return true
+  }
+
+  readonly #endBurst = (): void => {
+    // An unexpected burst includes the message that was sent by itself just before
+    this.#expectsBurst = this.#burstLength > 1 || !this.#expectsBurst
+    this.#burstLength = 0
+    this.#flush()
+  }
+
+  #flush(): void {
+    if (this.#heldSince !== null) this.#route.sendLine(FLUSH)
+    this.#heldSince = null
+  }
+}

@@ -42,6 +42,8 @@ const { Bench } = grpc.loadPackageDefinition(loadSync(join(import.meta.dirname, 
 // Disable channelz, whose debugging statistics slow down each call
 const options = {
   'grpc.enable_channelz': 0,
+  // Without this, the clients of a process would share one connection
+  'grpc.use_local_subchannel_pool': 1,
   'grpc.max_receive_message_length': -1,
   'grpc.max_send_message_length': -1,
 }

@@ -19,7 +19,7 @@ import {
   transportContestants,
   withEncryption,
 } from './contestants.ts'
-import { ALL_ROWS, CALL_ROWS, COST_ROWS, MAIN_ROWS, type Measurement } from './measurements.ts'
+import { ALL_ROWS, CALL_ROWS, COST_ROWS, LOAD_ROWS, MAIN_ROWS, type Measurement } from './measurements.ts'
 import { DEADLINE_MS, OVERLOAD_FACTOR } from './overload.ts'
 import { comparePyro } from './pyro.ts'
 import { writeKeys } from './security.ts'
@@ -95,6 +95,7 @@ await runCommand({
   page: 'benchmark/remote/README.md',
   benchmarks: {
     encrypted: async () => measureRows(await encrypt(libraryContestants()), MAIN_ROWS),
+    'encrypted-loads': async () => measureRows(await encrypt(libraryContestants()), LOAD_ROWS),
     plain: () => measureRows(libraryContestants(), CALL_ROWS),
     overload: measureOverloads,
     'encrypted-all': async () =>

@@ -72,6 +72,27 @@ const connecting: Measurement = {
     }),
 }
 
+/** Returns a row whose clients take turns to keep `concurrency` calls in flight together. */
+function sharedLoad(clientCount: number, concurrency: number): Measurement {
+  return {
+    ...CALL_PLAN,
+    prepare: async (connect) => {
+      const clients = await Promise.all(Array.from({ length: clientCount }, connect))
+      return inFlight(concurrency, (index) => clients[index % clientCount]?.add(index, 1))
+    },
+  }
+}
+
+/** The rows that vary the number of clients and of calls in flight. */
+export const LOAD_ROWS: Record<string, Measurement> = Object.fromEntries(
+  [1, 50].flatMap((clients) =>
+    [1, 8, 64, 512].map((calls) => [
+      `${clients === 1 ? 'one client' : `${clients} clients`}, ${calls} in flight`,
+      sharedLoad(clients, calls),
+    ]),
+  ),
+)
+
 /** The rows that are published both with and without encryption. */
 export const CALL_ROWS: Record<string, Measurement> = {
   'sequential calls, idle cores': sequential,
@@ -101,6 +122,7 @@ export const COST_ROWS: Record<string, Measurement> = {
 /** All rows, by title. */
 export const ALL_ROWS: Record<string, Measurement> = {
   ...MAIN_ROWS,
+  ...LOAD_ROWS,
   [`calls in batches of ${BATCH}`]: withClient((client) => client.batch && batches(client), { step: BATCH }),
   'one-way calls': withClient(
     (client) => client.oneway && (async (count) => check(await client.oneway?.(count), count)),

@@ -288,7 +288,10 @@ describe('joined messages', () => {
       await peer.take(1)
 
       peer.send([calls.join('') + callLine(31, 'exit')])
-      assert.deepEqual((await peer.take(30)).map(({ result }) => result), range(30))
+      assert.deepEqual(
+        (await peer.take(30)).map(({ result }) => result),
+        range(30),
+      )
       assert.partialDeepStrictEqual(await outcome, { code: 0, stderr: '' })
     })
   })

@@ -4,11 +4,12 @@ import type { Frame, Send } from '../../protocol/messages.ts'
 
 /** The message that makes libzmq write the lines that it holds. It does not reach the peer. */
 const FLUSH = ''
-/**
- * Messages within this time begin a burst. A longer burst is written in parts, so that the peer works meanwhile.
- * Direct sockets have the same limit.
- */
+/** A message after a longer pause begins no burst. */
+const PAUSE_MS = 1
+/** A longer burst is written in parts, so that the peer works meanwhile. Direct sockets have the same limit. */
 const BATCH_WINDOW_MS = 0.2
+/** The fewest messages in such a part. A thread that alternates between many peers would otherwise join none. */
+const MIN_BATCH_MESSAGES = 16
 
 /** The way to one peer, on a socket for which `enableJoining` has succeeded. */
 interface JoiningRoute {
@@ -34,8 +35,9 @@ export class Joiner {
   /** When the last message was sent by itself, and the number of reads until then. */
   #sentAt = 0
   #readCount = -1
-  /** When the oldest line that libzmq may hold was sent. */
-  #heldSince: number | null = null
+  /** The number of lines that libzmq may hold, and when the oldest was sent. */
+  #heldCount = 0
+  #heldSince = 0
 
   constructor(route: JoiningRoute) {
     this.#route = route
@@ -50,7 +52,7 @@ export class Joiner {
 
   #isInBurst(now: number): boolean {
     if (this.#expectsBurst || this.#burstLength > 0) return true
-    return this.#readCount === this.#route.countReads() && now - this.#sentAt < BATCH_WINDOW_MS
+    return this.#readCount === this.#route.countReads() && now - this.#sentAt < PAUSE_MS
   }
 
   /** Sends an ordinary message, before which libzmq writes the lines that it holds. */
@@ -58,15 +60,15 @@ export class Joiner {
     const isSent = this.#route.sendMessage(frames)
     this.#sentAt = performance.now()
     this.#readCount = this.#route.countReads()
-    this.#heldSince = null
+    this.#heldCount = 0
     return isSent
   }
 
   #hold(line: string, now: number): boolean {
     if (!this.#route.sendLine(line)) return false
     if (this.#burstLength++ === 0) process.nextTick(this.#endBurst)
-    this.#heldSince ??= now
-    if (now - this.#heldSince >= BATCH_WINDOW_MS) this.#flush()
+    if (this.#heldCount++ === 0) this.#heldSince = now
+    if (this.#heldCount >= MIN_BATCH_MESSAGES && now - this.#heldSince >= BATCH_WINDOW_MS) this.#flush()
     return true
   }
 
@@ -78,7 +80,7 @@ export class Joiner {
   }
 
   #flush(): void {
-    if (this.#heldSince !== null) this.#route.sendLine(FLUSH)
-    this.#heldSince = null
+    if (this.#heldCount > 0) this.#route.sendLine(FLUSH)
+    this.#heldCount = 0
   }
 }

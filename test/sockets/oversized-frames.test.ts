@@ -49,8 +49,11 @@ describePatched('a frame above maxMessageSize', () => {
         const sink = open(new Pull({ senders: 1, endOnLeave, maxMessageSize }))
         const sender = open(new Push({ linger: 0 }))
         await join(sink, sender)
-        await sender.sendMany(LINES)
-        sender.end().catch(() => {})
+        // The sender fails in either call, depending on how soon it is disconnected
+        sender
+          .sendMany(LINES)
+          .then(() => sender.end())
+          .catch(() => {})
         return await Array.fromAsync(sink, String)
       }
       await assert.rejects(collect(100), { code: 'EMSGSIZE', message: REPORT })

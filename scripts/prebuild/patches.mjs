@@ -63,7 +63,7 @@ export function applyPatch(machine, { path, text }, folder) {
 }
 
 /** @param {string} text of a patch */
-function listChangedFiles(text) {
+export function listChangedFiles(text) {
   return [...text.matchAll(/^\+\+\+ b\/(.+)$/gm)].map(([, file]) => file)
 }
 

@@ -128,6 +128,11 @@ const SUITES_OF_PLATFORMS = {
     purpose: 'a native package that another machine has built: --built TARGET',
     program: ['scripts/test/native/main.mjs'],
   },
+  patches: {
+    purpose: 'each patch of the C libraries compiles on its predecessors',
+    program: ['scripts/prebuild/fork.mjs', 'check'],
+    setup: 'build',
+  },
   upstream: {
     purpose: "libzmq's own tests, with our patches",
     program: ['scripts/prebuild/fork.mjs', 'test'],

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { checkPatches } from '../../scripts/prebuild/fork/check.mjs'
 import { editPatches, exportPatches, rebasePatches } from '../../scripts/prebuild/fork/series.mjs'
 import { readPatches } from '../../scripts/prebuild/patches.mjs'
 import { unpackSources } from '../../scripts/prebuild/sources.mjs'
@@ -103,4 +104,29 @@ describeWith('git and patch', hasTools, 'the fork of a library', () => {
       assert.throws(() => exportPatches(machine()), error)
       assert.deepEqual(readTexts(), [FIRST, SECOND])
     })
+})
+
+const hasCompiler = hasTools && findProgram(thisMachine(), 'c++') !== null
+
+describeWith('git, patch and c++', hasCompiler, 'the check of the patches', () => {
+  const folder = freshFolder()
+  const machine = () => ({ ...thisMachine(), project: folder(), say: () => {} })
+
+  function addFile(patch: string, file: string, line: string): void {
+    const text = `Adds a file.\n\n--- /dev/null\n+++ b/src/${file}\n@@ -0,0 +1 @@\n+${line}\n`
+    writeFileSync(join(folder(), `packages/native/patches/libzmq/${patch}.patch`), text)
+  }
+
+  it('names a patch that needs a later one', function () {
+    this.timeout(120_000)
+    mkdirSync(join(folder(), 'packages/native/patches/libzmq'), { recursive: true })
+    for (const path of ['packages/native/sources.json'])
+      cpSync(join(thisMachine().project, path), join(folder(), path))
+    addFile('1-uses', 'uses.cpp', 'int copy = defined_later;')
+    addFile('2-defines', 'defines.cpp', 'int defined_later = 1;')
+
+    assert.throws(() => checkPatches(machine(), []), /1-uses\.patch does not compile.*defined_later/s)
+    checkPatches(machine(), ['defines'])
+    assert.throws(() => checkPatches(machine(), ['third']), /no patch has "third"/)
+  })
 })

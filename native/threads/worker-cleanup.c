@@ -8,7 +8,7 @@
 #include "../system/system.h"
 #include <stdlib.h>
 
-//  LINGER_MODE is the option of 73-default-linger.patch.
+//  LINGER_MODE is the option of the patch account-of-delivery.
 enum { ZMQ_LINGER = 17, LINGER_MODE = 0x637a02 };
 
 static uv_mutex_t s_mutex;              //  Protects s_functions

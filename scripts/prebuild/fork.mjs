@@ -19,6 +19,7 @@ const COMMANDS = new Map([
 runScript('fork', () => {
   const [name = '', ...args] = process.argv.slice(2)
   const command = COMMANDS.get(name)
-  if (!command) throw new SetupError('usage: fork.mjs edit | export | rebase | check [PATCH...] | test [PROGRAM...]')
+  if (!command)
+    throw new SetupError('usage: fork.mjs edit | export | rebase | check [PATCH...] | test [PROGRAM...]')
   command(thisMachine(), args)
 })

@@ -8,7 +8,7 @@ import { run, SetupError } from '../setup/machine.mjs'
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 /**
  * @typedef {object} Patch
- * @property {string} source the name of the source package
+ * @property {string} source the name of the folder that it applies to
  * @property {string} path relative to the project
  * @property {string} text
  */

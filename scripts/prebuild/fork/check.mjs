@@ -46,7 +46,8 @@ function checkSyntax(job, patch) {
   for (const { tool, flags, source } of units) {
     const args = [...flags, '-fsyntax-only', source]
     const outcome = run({ ...job.machine, project: job.folder }, toolOf(job, tool), args)
-    if (!outcome.ok) throw new SetupError(`${patch.path} does not compile:\n${shortenOutput(outcome.problem)}`)
+    if (!outcome.ok)
+      throw new SetupError(`${patch.path} does not compile:\n${shortenOutput(outcome.problem)}`)
   }
   job.machine.say(`${patch.path} compiles`)
 }

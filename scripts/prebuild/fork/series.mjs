@@ -170,7 +170,7 @@ function formatPatch(fork, commit) {
   const [, reason, name] = /^(.+?)\s+^Patch: ([\w-]+)(?!.)/ms.exec(message) ?? []
   if (!name)
     throw new SetupError(
-      `end the message of "${message.split('\n')[0]}" with a line such as "Patch: 99-my-fix"`,
+      `end the message of "${message.split('\n')[0]}" with a line such as "Patch: 299-my-fix"`,
     )
 
   // Digests and function names would change with each edit of an earlier patch

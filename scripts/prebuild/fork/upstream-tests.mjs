@@ -22,8 +22,8 @@ const OMITTED_PROGRAMS = new Map([
   [/_cap_net_admin$/, 'it needs capsh and sudo'],
 ])
 const SUPPORT_FILES = [
-  'zeromq3/external/unity/unity.c',
-  ...['', '_monitoring', '_security', '_unity'].map((name) => `zeromq3/tests/testutil${name}.cpp`),
+  'libzmq/external/unity/unity.c',
+  ...['', '_monitoring', '_security', '_unity'].map((name) => `libzmq/tests/testutil${name}.cpp`),
 ]
 /** The exit code with which a program reports that the system lacks a feature. */
 const SKIP_EXIT_CODE = 77
@@ -57,7 +57,7 @@ function programOf(source) {
  * @param {string[]} names
  */
 function chooseTests({ folder }, names) {
-  const all = ['zeromq3/tests', 'zeromq3/unittests'].flatMap((each) =>
+  const all = ['libzmq/tests', 'libzmq/unittests'].flatMap((each) =>
     readdirSync(join(folder, each))
       .filter((name) => /^(unit)?test_\w+\.cpp$/.test(name))
       .map((name) => `${each}/${name}`),
@@ -80,7 +80,7 @@ function chooseTests({ folder }, names) {
 function buildPrograms(job, sources) {
   const libzmqFlags = listLibraryUnits(job).find(({ tool }) => tool === 'c++')?.flags ?? []
   const compiler = [
-    ...[toolOf(job, 'c++'), ...libzmqFlags, '-O0', '-w', '-Izeromq3/src', '-Izeromq3/external/unity'],
+    ...[toolOf(job, 'c++'), ...libzmqFlags, '-O0', '-w', '-Ilibzmq/src', '-Ilibzmq/external/unity'],
     ...['-DZMQ_CUSTOM_PLATFORM_HPP', '-DUNITY_EXCLUDE_FLOAT'],
   ]
   runInParallel(

@@ -1,4 +1,4 @@
-// Uses the counts of senders that the patched libzmq keeps for a PULL or GATHER (`86-mark-the-end.patch`).
+// Uses the counts of senders that the patched libzmq keeps for a PULL or GATHER (the patch `mark-the-end`).
 
 import type { Pointer } from '../types.ts'
 import { DRAINED, JOINED_SENDERS, SENDERS } from './libzmq-build.ts'

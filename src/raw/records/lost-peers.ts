@@ -1,5 +1,5 @@
 // Makes the calls of a socket fail once libzmq has given up all its connections, as after a rejection. An unpatched
-// libzmq does not report that. `74-fail-without-peers.patch` has the rules.
+// libzmq does not report that. The patch `fail-without-peers` has the rules.
 
 import { FAIL_WITHOUT_PEERS, isPatched, RECEIVE_ERROR, SEND_ERROR } from '../io/libzmq-build.ts'
 import { writeInteger } from '../io/socket-option-access.ts'

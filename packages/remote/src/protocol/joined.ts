@@ -5,7 +5,7 @@
 
 import { type Frame, parseCommand } from './messages.ts'
 
-/** The limits of a joined frame. `99c-join-messages.patch` has the same. */
+/** The limits of a joined frame. The patch `join-messages` has the same. */
 export const MAX_JOINED_BYTES = 16_384
 export const MAX_JOINED_MESSAGES = 64
 /** The longest header that is joined. Even with three bytes for each character, it fills under half a frame. */

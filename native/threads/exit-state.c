@@ -10,9 +10,6 @@
 #include <stdio.h>
 #include <string.h>
 
-//  The results of zmq_describe_wait.
-enum { UNKNOWN_PEER, CONNECTED_PEER, ABSENT_PEER };
-
 static atomic_bool s_is_abnormal, s_has_announced_wait;
 static _Atomic int64_t s_longest_linger;
 static int (*s_describe_wait) (char *, size_t);
@@ -49,7 +46,7 @@ static void
 s_print_wait (const char *what, int peer, const char *name)
 {
     char line [WAIT_NAME_SIZE + 300];
-    if (peer == ABSENT_PEER)
+    if (peer == ZMQ_CZMQ_WAIT_ABSENT)
         snprintf (line, sizeof (line), "czmq: waiting for %s. They are from %s, which is not connected. "
             "Check that it is running and accepts this connection, or set linger: 0 to discard them.\n", what, name);
     else
@@ -66,8 +63,8 @@ exit_state_announce_queues (void)
         "It must read while this process runs. If C code has opened a socket, close it. "
         "The linger of their socket limits this wait.\n";
     char name [WAIT_NAME_SIZE];
-    int peer = s_describe_wait? s_describe_wait (name, sizeof (name)): UNKNOWN_PEER;
-    if (peer == UNKNOWN_PEER)
+    int peer = s_describe_wait? s_describe_wait (name, sizeof (name)): ZMQ_CZMQ_WAIT_UNKNOWN;
+    if (peer == ZMQ_CZMQ_WAIT_UNKNOWN)
         system_write_stderr (unknown, sizeof (unknown) - 1);
     else
         s_print_wait ("queued messages to be delivered", peer, name);
@@ -80,12 +77,12 @@ exit_state_announce_wait (void)
         return;
     system_reset_signals ();
     char name [WAIT_NAME_SIZE];
-    if (!s_describe_wait || s_describe_wait (name, sizeof (name)) != CONNECTED_PEER) {
+    if (!s_describe_wait || s_describe_wait (name, sizeof (name)) != ZMQ_CZMQ_WAIT_CONNECTED) {
         uv_mutex_lock (&s_mutex);
         strcpy (name, s_name);
         uv_mutex_unlock (&s_mutex);
     }
-    s_print_wait ("a peer to read the last messages", CONNECTED_PEER, name);
+    s_print_wait ("a peer to read the last messages", ZMQ_CZMQ_WAIT_CONNECTED, name);
 }
 
 bool

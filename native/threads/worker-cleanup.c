@@ -8,8 +8,7 @@
 #include "../system/system.h"
 #include <stdlib.h>
 
-//  LINGER_MODE is the option of the patch account-of-delivery.
-enum { ZMQ_LINGER = 17, LINGER_MODE = 0x637a02 };
+enum { ZMQ_LINGER = 17 };
 
 static uv_mutex_t s_mutex;              //  Protects s_functions
 static functions_t s_functions;         //  From the latest call of configure, in any thread
@@ -49,8 +48,9 @@ s_end_socket (functions_t *zmq, tracked_t *self)
         zmq->poller_destroy (self->poller);
     if (self->linger != OWN_LINGER)
         zmq->setsockopt (s_resolve_socket (zmq, self), ZMQ_LINGER, &self->linger, sizeof (self->linger));
-    if (self->linger_mode != 0)
-        zmq->setsockopt (s_resolve_socket (zmq, self), LINGER_MODE, &self->linger_mode, sizeof (self->linger_mode));
+    if (self->linger_mode != ZMQ_CZMQ_MODE_CHOSEN)
+        zmq->setsockopt (s_resolve_socket (zmq, self), ZMQ_CZMQ_LINGER_MODE,
+            &self->linger_mode, sizeof (self->linger_mode));
     //  The monitored socket may already be closed and still be sending events
     if (self->kind == MONITOR)
         monitors_discard (zmq, self->address);

@@ -19,7 +19,7 @@ struct tracked_s {
     void *address;
     kind_t kind;
     int32_t linger;                     //  Milliseconds
-    int32_t linger_mode;                //  The value of LINGER_MODE, or 0
+    int32_t linger_mode;                //  The value of ZMQ_CZMQ_LINGER_MODE
     void *poller;                       //  A poller to destroy first (void **), or NULL
     tracked_t *next;
 };

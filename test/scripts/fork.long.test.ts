@@ -120,7 +120,7 @@ describeWith('git, patch and c++', hasCompiler, 'the check of the patches', () =
   it('names a patch that needs a later one', function () {
     this.timeout(120_000)
     mkdirSync(join(folder(), 'packages/native/patches/libzmq'), { recursive: true })
-    for (const path of ['packages/native/sources.json'])
+    for (const path of ['packages/native/sources.json', 'native/zmq_czmq.h'])
       cpSync(join(thisMachine().project, path), join(folder(), path))
     addFile('1-uses', 'uses.cpp', 'int copy = defined_later;')
     addFile('2-defines', 'defines.cpp', 'int defined_later = 1;')

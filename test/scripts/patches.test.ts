@@ -51,6 +51,27 @@ describeWith('library patches', findProgram(thisMachine(), 'patch') !== null, 'l
   })
 })
 
+describe('the patches of libzmq', () => {
+  const patches = readPatches(thisMachine()).filter(({ source }) => source === 'libzmq')
+
+  it("mention czmq only if they are czmq's own", () => {
+    for (const { path, text } of patches) assert(path.includes('libzmq/9') || !/czmq/i.test(text), path)
+  })
+
+  it('use the options of zmq_czmq.h by name, and each option has its own number', () => {
+    const header = readFileSync(join(thisMachine().project, 'native/zmq_czmq.h'), 'utf8')
+    const options = [...header.matchAll(/^#define (\w+) (0x637a\w+)$/gm)]
+    assert(options.length > 0)
+    assert.equal(new Set(options.map(([, , number]) => number)).size, options.length)
+    for (const [, name] of options)
+      assert(
+        patches.some(({ text }) => text.includes(String(name))),
+        name,
+      )
+    for (const { path, text } of patches) assert(!text.includes('0x637a'), path)
+  })
+})
+
 describe('the table of patches', () => {
   it('has one row for each patch', () => {
     const page = readFileSync(join(thisMachine().project, 'packages/native/patches/README.md'), 'utf8')

@@ -1,6 +1,12 @@
 // Decides how a socket ends. A close, `unbind`, `disconnect` and a worker's cleanup all follow this decision.
 
 import { DISH, PAIR, PULL, PUSH, REQ, SCATTER, SUB, XSUB } from '../generated/constants.ts'
+import {
+  MODE_CHOSEN,
+  MODE_LEAVES_ABSENT_PEER,
+  MODE_WAITS_FOR_ANY_PEER,
+  MODE_WAITS_FOR_NEW_PEER,
+} from '../io/libzmq-additions.ts'
 import { ABNORMAL_EXIT_TIMEOUT_MS } from '../records/chosen-linger.ts'
 
 export interface EndingFacts {
@@ -29,10 +35,10 @@ export interface Ending {
 
 /** What libzmq does about an absent peer. With any mode except `chosen`, it reports a loss. */
 export const LINGER_MODES = {
-  chosen: 0,
-  leavesAbsentPeer: 1,
-  waitsForNewPeer: 2,
-  waitsForAnyPeer: 3,
+  chosen: MODE_CHOSEN,
+  leavesAbsentPeer: MODE_LEAVES_ABSENT_PEER,
+  waitsForNewPeer: MODE_WAITS_FOR_NEW_PEER,
+  waitsForAnyPeer: MODE_WAITS_FOR_ANY_PEER,
 } as const
 
 const DEFAULT_LINGER_MS = 5000

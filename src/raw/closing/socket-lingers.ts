@@ -3,7 +3,8 @@
 
 import { getEnvironmentData, isMainThread, setEnvironmentData } from 'node:worker_threads'
 import { LINGER, TYPE } from '../generated/constants.ts'
-import { ENDING_MODE, isPatched, LINGER_MODE } from '../io/libzmq-build.ts'
+import { ENDING_MODE, LINGER_MODE } from '../io/libzmq-additions.ts'
+import { isPatched } from '../io/libzmq-build.ts'
 import { readInteger, writeInteger } from '../io/socket-option-access.ts'
 import { addon } from '../library/addon.ts'
 import { chosenLingers, getLongestLinger, hasChosenNoLimit, toDuration } from '../records/chosen-linger.ts'

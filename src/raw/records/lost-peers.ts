@@ -1,7 +1,8 @@
 // Makes the calls of a socket fail once libzmq has given up all its connections, as after a rejection. An unpatched
 // libzmq does not report that. The patch `fail-without-peers` has the rules.
 
-import { FAIL_WITHOUT_PEERS, isPatched, RECEIVE_ERROR, SEND_ERROR } from '../io/libzmq-build.ts'
+import { FAIL_WITHOUT_PEERS, RECEIVE_ERROR, SEND_ERROR } from '../io/libzmq-additions.ts'
+import { isPatched } from '../io/libzmq-build.ts'
 import { writeInteger } from '../io/socket-option-access.ts'
 import { readIntegerOption } from '../io/socket-state.ts'
 import type { Pointer } from '../types.ts'

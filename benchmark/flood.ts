@@ -2,7 +2,7 @@ import { ANY_PORT, cProgram, libraryContestants } from './contestants.ts'
 import { compareJobs, mapValues, type Sample } from './method/compare.ts'
 import { type Program, start } from './method/programs.ts'
 import { settings } from './method/settings.ts'
-import { listContestants, tabulate } from './method/tables.ts'
+import { listContestants } from './method/tables.ts'
 
 /** The duration of the warm-up, and of the measurement. */
 const FLOOD_MS = 1000
@@ -37,11 +37,15 @@ async function measureRoundTrips(program: Program, flood: string[]): Promise<Sam
 }
 
 /** Measures round trips while a second connection between the same two processes is flooded. */
-export function measureRoundTripsBesideFlood(): Promise<string> {
-  const floods = { '8 KiB': ['8192', 'null'], 'CURVE, 1 KiB': ['1024', 'curve'] }
+export async function measureRoundTripsBesideFlood(): Promise<string> {
+  const floods = { '8 KiB': ['8192', 'null'], '1 KiB with CURVE': ['1024', 'curve'] }
+  const columns = { median: 'median, ms', max: 'longest', rate: 'messages/s of the flood' }
   const all = libraryContestants('beside-flood.ts')
-  const layout = { title: 'median round trip beside a flood, ms', key: 'median', peers: ['zeromq.js'] }
-  return tabulate(layout, floods, (flood) =>
-    compareJobs(mapValues(all, (program) => () => measureRoundTrips(program, flood))),
-  )
+  const tables: string[] = []
+  for (const [name, flood] of Object.entries(floods)) {
+    const results = await compareJobs(mapValues(all, (program) => () => measureRoundTrips(program, flood)))
+    const title = `round trips beside a flood of ${name}`
+    tables.push(listContestants({ title, columns, peers: ['zeromq.js'] }, results))
+  }
+  return tables.join('\n\n')
 }

@@ -1,4 +1,6 @@
 import { performance } from 'node:perf_hooks'
+// `setImmediate` is imported, because fake timers in a program's tests replace the global function
+import { setImmediate } from 'node:timers'
 import { toLine } from '../../protocol/joined.ts'
 import type { Frame, Send } from '../../protocol/messages.ts'
 
@@ -22,8 +24,9 @@ interface JoiningRoute {
 
 /**
  * Sends to a peer that accepts joined frames. A message that follows a read or a pause is sent at once, by itself.
- * Any other begins a burst, which lasts until `process.nextTick`. libzmq holds a burst's messages until then, but for
- * at most 5 ms, and joins them.
+ * Any other begins a burst, which lasts until the next `setImmediate`. libzmq holds a burst's messages until then, but
+ * for at most 5 ms, and joins them. `process.nextTick` would be too early: it follows the read of each socket, so a
+ * thread with many sockets would pay for a flush with almost every message.
  *
  * After a burst of several messages, the next message begins a burst, too. Otherwise each round trip would split
  * one call off its group. libzmq still writes it at once if it follows a pause of 5 ms.
@@ -66,7 +69,7 @@ export class Joiner {
 
   #hold(line: string, now: number): boolean {
     if (!this.#route.sendLine(line)) return false
-    if (this.#burstLength++ === 0) process.nextTick(this.#endBurst)
+    if (this.#burstLength++ === 0) setImmediate(this.#endBurst)
     if (this.#heldCount++ === 0) this.#heldSince = now
     if (this.#heldCount >= MIN_BATCH_MESSAGES && now - this.#heldSince >= BATCH_WINDOW_MS) this.#flush()
     return true

@@ -40,7 +40,8 @@ const sessions = folders
 async function assertPrints(commands: string, typed: string, lines: string[]): Promise<void> {
   // The tests have built the package. The shell stays, so that its process group exists when it is killed
   const script = `ip link set lo up\n${commands.replace('npm run build\n', '')}wait\nexec sleep infinity >&-`
-  const shell = spawn('unshare', ['--net', 'bash', '-c', script], { cwd: ROOT, detached: true })
+  // Node's pipes are sockets, so bash would read the user's .bashrc, as it does for ssh
+  const shell = spawn('unshare', ['--net', 'bash', '--norc', '-c', script], { cwd: ROOT, detached: true })
   const ended = once(shell, 'close')
   shell.stdin.write(`${typed}\n`)
   let printed = ''

@@ -331,7 +331,7 @@ describe('@czmq/remote under faults', function () {
     // tests now
     for (let each = 0; each < 12; each++) collectGarbage()
     const held: Record<string, Memory[]> = { client: [], daemon: [], nameserver: [] }
-    for (let round = 0; round < (IS_LONG_RUN ? 200 : 9); round++) {
+    for (let round = 0; round < (IS_LONG_RUN ? 200 : 16); round++) {
       for (const isLost of [false, true, false]) await visit(isLost)
       await until(async () => (await observer.statistics()).sessions === 1)
       names.writeLine('memory')

@@ -1,5 +1,6 @@
+import type { TaskPeer } from '../common/errors.ts'
 import { Pace } from './pace.ts'
-import type { Task, TaskPeer, TaskPlace } from './task.ts'
+import type { Task, TaskPlace } from './task.ts'
 import type { Payload } from './values.ts'
 import { MAX_BATCH_BYTES, type Order } from './wire.ts'
 

@@ -1,13 +1,13 @@
 // A dispatcher's side of the wire: turns the messages of its ROUTER socket into calls of the scheduler.
 
-import { CzmqError } from '../common/errors.ts'
+import { CzmqError, type TaskPeer } from '../common/errors.ts'
 import { warnOncePerMessage } from '../common/warnings.ts'
 import { attachments } from '../raw/records/endpoints.ts'
 import { type Internals, internals, type Socket } from '../sockets/base/socket.ts'
 import { CONNECTED_INPROC, DISCONNECTED, isReport } from './connections.ts'
 import type { Link } from './link.ts'
 import type { Scheduler } from './scheduler.ts'
-import { describeWorker, type TaskPeer } from './task.ts'
+import { describeWorker } from './task.ts'
 import type { Payload } from './values.ts'
 import { chooseBatchBytes, FormatError, formatOrder, type Order, parseReply, VersionError } from './wire.ts'
 

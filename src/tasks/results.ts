@@ -1,5 +1,6 @@
+import type { TaskPeer } from '../common/errors.ts'
 import type { Mapping } from './mapping.ts'
-import type { Task, TaskPeer } from './task.ts'
+import type { Task } from './task.ts'
 
 /** What has become of one item of {@link Dispatcher.map}. */
 export type TaskOutcome<Result> =

@@ -4,9 +4,10 @@
 // A task that was lost with a worker is a suspect, because it may have crashed that worker. Suspects go first, and
 // travel ever more alone, until they succeed or are proven guilty.
 
+import type { TaskPeer } from '../common/errors.ts'
 import { Crew } from './crew.ts'
 import { Batch, Link, type Send } from './link.ts'
-import { createLossError, createTaskError, type Task, type TaskPeer } from './task.ts'
+import { createLossError, createTaskError, type Task } from './task.ts'
 import { TaskList } from './task-list.ts'
 import { FormatError, MAX_BATCH_BYTES, type Order, PROTOCOL_VERSION, type Reply } from './wire.ts'
 

@@ -1,15 +1,7 @@
-import { CzmqError } from '../common/errors.ts'
+import { CzmqError, type TaskPeer } from '../common/errors.ts'
 import { recycleSnapshot } from './snapshots.ts'
 import type { Payload } from './values.ts'
 import type { WireError } from './wire.ts'
-
-/** The worker that had a task. */
-export interface TaskPeer {
-  /** The worker's IP address, without a port; `'inproc'` for a worker in this process. */
-  readonly address: string
-  /** The `User-Id` that the dispatcher's authenticator has given the worker, or `null`. With CURVE, it is its public key. */
-  readonly userId: string | null
-}
 
 /** The call that waits for a task. */
 export interface TaskOwner {

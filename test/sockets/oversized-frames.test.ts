@@ -54,7 +54,7 @@ describePatched('a frame above maxMessageSize', () => {
           .sendMany(LINES)
           .then(() => sender.end())
           .catch(() => {})
-        return await Array.fromAsync(sink, String)
+        return Array.fromAsync(sink, String)
       }
       await assert.rejects(collect(100), { code: 'EMSGSIZE', message: REPORT })
       assert.deepEqual(await collect(500), LINES)

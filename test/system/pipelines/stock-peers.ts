@@ -56,6 +56,6 @@ export class StockPeers {
 
   async [Symbol.asyncDispose](): Promise<void> {
     const running = [...this.#hosts.values()].filter((host) => host.exitCode === null && !host.signalCode)
-    await Promise.all(running.map((host) => host.kill() && once(host, 'close')))
+    await Promise.all(running.filter((host) => host.kill()).map((host) => once(host, 'close')))
   }
 }

@@ -22,8 +22,8 @@ describe('a joined frame', () => {
     .tuple(fc.constantFrom(...JOINABLE.filter((each) => each !== 'CAST')), fc.string({ unit: 'binary' }))
     .map(([command, text]) => pack(command, { text: `${text}\nBYE {}\n` }))
 
-  it('is split into the messages that were joined, whatever their values contain', () => {
-    fc.assert(
+  it('is split into the messages that were joined, whatever their values contain', async () => {
+    await fc.assert(
       fc.property(fc.array(message, { minLength: 1, maxLength: MAX_JOINED_MESSAGES }), (messages) => {
         const frame = Buffer.from(messages.map(toLine).join(''))
         const expected = messages.map((frames) => ['id', ...frames])
@@ -35,14 +35,14 @@ describe('a joined frame', () => {
     )
   })
 
-  it('is accepted or refused as the manual says, whatever its bytes are', () => {
+  it('is accepted or refused as the manual says, whatever its bytes are', async () => {
     const bytes = fc.uint8Array({ maxLength: 6 }).map((each) => Buffer.from(each).toString('latin1'))
     const piece = fc.oneof(fc.constantFrom(...COMMANDS, ' ', '\n', '\0', '{}'), bytes)
     const line = fc
       .tuple(fc.constantFrom(...COMMANDS), bytes)
       .map(([command, rest]) => `${command} ${rest}\n`)
     const parts = fc.array(fc.oneof({ arbitrary: line, weight: 5 }, piece), { maxLength: 6 })
-    fc.assert(
+    await fc.assert(
       fc.property(parts, (all) => assert.deepEqual(split(all.join('')), splitByManual(all.join('')))),
       { numRuns: 3000 },
     )

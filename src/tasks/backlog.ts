@@ -1,10 +1,12 @@
 import { Queue } from '../sockets/io/queue.ts'
+import type { Scheduler } from './scheduler.ts'
 import type { Task } from './task.ts'
+import { WINDOW_TASKS } from './window.ts'
 import { MAX_BATCH_BYTES } from './wire.ts'
 
 /** Each slot has one batch, and two more wait for it. */
 const BATCHES_PER_SLOT = 3
-/** With many workers, more open tasks than this cost more in garbage collection than their larger batches save. */
+/** Limits the memory for very many slots, whose batches are then smaller. */
 const MAX_BATCHED_TASKS = 100_000
 /** Workers continue behind a slow task until the unread results have this size. */
 const MAX_UNREAD_BYTES = 64 * 2 ** 20
@@ -49,9 +51,10 @@ export class Backlog {
     return this.#unreadCount < capacity
   }
 
-  /** Whether workers with these sums could use a further task. */
-  hasRoom({ slots, capacity }: { slots: number; capacity: number }): boolean {
-    const most = Math.min(BATCHES_PER_SLOT * capacity, BATCHES_PER_SLOT * slots + MAX_BATCHED_TASKS)
+  /** Whether the workers could use a further task. */
+  hasRoom({ crew: { slots, capacity }, sentCount }: Scheduler): boolean {
+    const batched = Math.min(sentCount + 2 * WINDOW_TASKS, MAX_BATCHED_TASKS)
+    const most = Math.min(BATCHES_PER_SLOT * capacity, BATCHES_PER_SLOT * slots + batched)
     if (this.isFull || this.openCount > most) return false
     return this.openCount <= slots || this.#openBytes <= BATCHES_PER_SLOT * slots * MAX_BATCH_BYTES
   }

@@ -9,6 +9,7 @@ import { Scheduler } from './scheduler.ts'
 import { takeSnapshot } from './snapshots.ts'
 import { Task, type TaskOwner } from './task.ts'
 import { encode } from './values.ts'
+import { WINDOW_MS } from './window.ts'
 
 /** How long tasks without a timeout wait in silence for a worker. */
 const WARNING_DELAY_MS = 10_000
@@ -32,6 +33,7 @@ export class Hub {
   readonly #socket: Internals
   #isUpdateScheduled = false
   #warningTimer: NodeJS.Timeout | undefined
+  #windowTimer: NodeJS.Timeout | undefined
 
   /** Receives until the socket is closed. Only open tasks keep the process alive. */
   constructor(dispatcher: Socket) {
@@ -111,11 +113,24 @@ export class Hub {
     if (core.closed) return
 
     scheduler.dispatch()
+    if (scheduler.window.isFull) this.#windowTimer ??= this.startTimer(WINDOW_MS, this.#clearWindow).unref()
+    else this.#stopWindowTimer()
     for (const feeder of this.feeders) feeder.update()
 
     if (scheduler.isBusy !== core.keepsAlive) core.keepsAlive = scheduler.isBusy
     if (scheduler.isBusy && scheduler.crew.size === 0) this.#startWarningTimer()
     else if (this.#warningTimer) this.#stopWarningTimer()
+  }
+
+  readonly #clearWindow = (): void => {
+    this.#stopWindowTimer()
+    this.scheduler.window.clear()
+    this.scheduleUpdate()
+  }
+
+  #stopWindowTimer(): void {
+    clearTimeout(this.#windowTimer)
+    this.#windowTimer = undefined
   }
 
   #startWarningTimer(): void {

@@ -212,10 +212,10 @@ export class Mapping implements Feeder, ItemSink, TaskOwner {
 
   /** Only a reader that waits, for a slow task, lets results pile up. */
   get wantsItem(): boolean {
-    const { crew } = this.#hub.scheduler
+    const { scheduler } = this.#hub
     const backlog = this.#backlog
-    if (!backlog.hasRoom(crew)) return false
-    return backlog.isReaderNear(crew.capacity) || (this.isAwaited && !backlog.hasOutcome)
+    if (!backlog.hasRoom(scheduler)) return false
+    return backlog.isReaderNear(scheduler.crew.capacity) || (this.isAwaited && !backlog.hasOutcome)
   }
 
   add(item: unknown): void {

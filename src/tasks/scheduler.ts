@@ -9,6 +9,7 @@ import { Crew } from './crew.ts'
 import { Batch, Link, type Send } from './link.ts'
 import { createLossError, createTaskError, type Task } from './task.ts'
 import { TaskList } from './task-list.ts'
+import { SendWindow, WINDOW_TASKS } from './window.ts'
 import { FormatError, MAX_BATCH_BYTES, type Order, PROTOCOL_VERSION, type Reply } from './wire.ts'
 
 /** A task fails once this many workers were lost with it, and this many of them had no other task. */
@@ -32,6 +33,7 @@ type Greeting = Pick<Order<never>, 'version' | 'bytes'>
 
 export class Scheduler {
   readonly crew = new Crew()
+  readonly window = new SendWindow()
   readonly #waiting = new TaskList()
   readonly #suspects = new TaskList()
   /** The tasks whose calls have no room for their results. */
@@ -52,6 +54,11 @@ export class Scheduler {
   /** Whether a task runs, or waits for a worker. */
   get isBusy(): boolean {
     return this.#openCount > this.#held.size
+  }
+
+  /** The number of open tasks that workers have. */
+  get sentCount(): number {
+    return this.#openCount - this.#waiting.size - this.#suspects.size - this.#held.size
   }
 
   listOpenTasks(): Task[] {
@@ -89,7 +96,7 @@ export class Scheduler {
 
   /** Forgets a connection, and repeats its tasks. */
   disconnect(link: Link): void {
-    const tasks = link.takeTasks()
+    const tasks = this.#takeTasks(link)
     const lost = tasks.filter((task) => task.isOpen)
     this.crew.remove(link)
     if (lost.length > 0) this.#losses++
@@ -124,8 +131,13 @@ export class Scheduler {
 
   /** A worker that leaves has not begun the batches that were on their way, so their tasks are not suspect. */
   #dismiss(link: Link): void {
-    this.#takeBack(link.takeTasks())
+    this.#takeBack(this.#takeTasks(link))
     this.crew.remove(link)
+  }
+
+  #takeTasks(link: Link): Task[] {
+    for (const batch of link.batches.values()) this.window.delete(batch)
+    return link.takeTasks()
   }
 
   #answer(batch: Batch, reply: Reply<unknown>, bytes: number): void {
@@ -134,6 +146,7 @@ export class Scheduler {
     const done = this.#settleFirst(tasks, reply, bytes)
     const unstarted = tasks.slice(running ? done + 1 : done)
     batch.done += done
+    this.window.delete(batch)
     link.survivedLosses = Math.max(link.survivedLosses, batch.losses)
 
     this.#takeBack(unstarted)
@@ -190,9 +203,9 @@ export class Scheduler {
     }
   }
 
-  /** Fills the free slots. */
+  /** Fills the free slots, until the window is full. */
   dispatch(): void {
-    for (;;) {
+    while (!this.window.isFull) {
       const suspect = this.#findNext(this.#suspects)
       const link = suspect || this.#findNext(this.#waiting) ? this.crew.findFree() : undefined
       if (!link) return
@@ -214,10 +227,12 @@ export class Scheduler {
     return this.#findNext(this.#waiting) !== null
   }
 
-  /** Batches shrink with the list, so that the last tasks are spread over all workers. */
+  /** Batches shrink with the list, so that the last tasks are spread over all the slots that the window can fill. */
   #sendWaiting(link: Link): void {
-    const share = Math.ceil(this.#waiting.size / (2 * this.crew.slots))
-    this.#sendFrom(this.#waiting, link, Math.min(link.pace.batchSize, share))
+    const { batchSize } = link.pace
+    const slots = Math.min(this.crew.slots, WINDOW_TASKS / batchSize)
+    const share = Math.ceil(this.#waiting.size / (2 * slots))
+    this.#sendFrom(this.#waiting, link, Math.min(batchSize, share))
   }
 
   #sendSuspects(link: Link): void {
@@ -261,7 +276,10 @@ export class Scheduler {
     }
 
     const payloads = tasks.map((task) => task.payload)
-    if (link.send({ id: batch.id, ...greeting, budget: link.pace.budgetMs, tasks: payloads })) return batch
+    if (link.send({ id: batch.id, ...greeting, budget: link.pace.budgetMs, tasks: payloads })) {
+      this.window.add(batch)
+      return batch
+    }
 
     // The worker's earlier replies may still be unread, so only `disconnect` repeats its other batches
     link.batches.delete(batch.id)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { describePatched } from '../helpers/patched.ts'
 import { until } from '../helpers/until.ts'
-import { Bed, echo, Gate, Numbers, range } from './bed.ts'
+import { Bed, echo, Gate, Numbers, type RawWorker, range } from './bed.ts'
 
 describePatched('Dispatcher.map', () => {
   it('yields results as they arrive without ordered', async () => {
@@ -26,6 +26,29 @@ describePatched('Dispatcher.map', () => {
       break
     }
     await until(() => input.isClosed)
+  })
+
+  it('keeps a worker busy while forty others are stuck with large batches', async () => {
+    await using bed = new Bed<number, number>()
+    const stopAtLargeBatch = async (raw: RawWorker): Promise<void> => {
+      for (;;) {
+        const { id, tasks } = await raw.receive()
+        if (tasks.length > 700) return
+        await raw.socket.sendJson({ id, results: tasks, time: 0 })
+      }
+    }
+    let count = 0
+    const read = async (): Promise<void> => {
+      for await (const _ of bed.tasks.map(new Numbers(), { ordered: false })) count++
+    }
+    const reading = assert.rejects(read(), { code: 'EAGAIN' })
+
+    await Promise.all(range(40).map(() => stopAtLargeBatch(bed.connectRaw())))
+    const before = count
+    bed.serve(echo)
+    await until(() => count > before + 10_000)
+    bed.tasks.close()
+    await reading
   })
 
   it('stops behind a slow task at 64 MiB of results, and then continues', async () => {

@@ -155,6 +155,41 @@ describe('the scheduler of tasks', () => {
     }
   })
 
+  /** Returns idle workers whose batches have grown to 1,024. */
+  function createFastWorkers(count: number): Worker[] {
+    return Array.from({ length: count }, () => {
+      const worker = Worker.join()
+      worker.link.pace.batchSize = 1024
+      return worker
+    })
+  }
+  const sizesOf = (workers: Worker[]): number[] =>
+    workers.flatMap(({ batches }) => batches.map(({ tasks }) => tasks.length))
+
+  it('gives full batches to a few of 200 workers, and to further ones when the window is cleared', () => {
+    const workers = createFastWorkers(200)
+    add(40_000)
+    assert.deepEqual(sizesOf(workers), Array(8).fill(1024))
+
+    scheduler.window.clear()
+    scheduler.dispatch()
+    assert.deepEqual([sizesOf(workers), scheduler.sentCount], [Array(16).fill(1024), 16 * 1024])
+  })
+
+  for (const [what, act] of Object.entries<(worker: Worker) => unknown>({
+    answers: (worker) => worker.finish(),
+    leaves: (worker) => worker.send({ end: true }),
+    'returns the rest of its batch': (worker) => worker.finish({ results: [], running: true }),
+    dies: (worker) => worker.die(),
+  }))
+    it(`makes room in the window when a worker ${what}`, () => {
+      const workers = createFastWorkers(9)
+      add(40_000)
+      assert.deepEqual(sizesOf(workers.slice(8)), [])
+      act(workers[0] as Worker)
+      assert.equal(workers[8]?.batches.length, 1)
+    })
+
   it('takes back the tasks behind a long one, and returns all workers to single tasks', () => {
     const [slow, other] = [Worker.join(), Worker.join()]
     add(5000)

@@ -1,0 +1,32 @@
+// A dispatcher can feed only a few workers with tiny tasks. Batches for all of them would be smaller, or would keep
+// so many tasks open that garbage collection slows it down. So only a window of tasks is under way at once.
+
+import type { Batch } from './link.ts'
+
+export const WINDOW_TASKS = 8192
+/** After this time, a full window is cleared, so that slow, distant or stuck workers do not hold up the others. */
+export const WINDOW_MS = 10
+
+/** Counts the tasks of the batches that were sent since it was last cleared, and have no reply yet. */
+export class SendWindow {
+  readonly #batches = new Set<Batch>()
+  #taskCount = 0
+
+  get isFull(): boolean {
+    return this.#taskCount >= WINDOW_TASKS
+  }
+
+  add(batch: Batch): void {
+    this.#batches.add(batch)
+    this.#taskCount += batch.sent
+  }
+
+  delete(batch: Batch): void {
+    if (this.#batches.delete(batch)) this.#taskCount -= batch.sent
+  }
+
+  clear(): void {
+    this.#batches.clear()
+    this.#taskCount = 0
+  }
+}

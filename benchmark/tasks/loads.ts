@@ -7,7 +7,10 @@ export type Task = { readonly n: number; readonly waitMs?: number } | Uint8Array
 
 /** The tasks of a row. */
 export interface Load {
+  /** The number of worker processes. */
   readonly workers: number
+  /** How many `TaskWorker`s each of them has. The default is 1. */
+  readonly sockets?: number
   /** Whether each task is awaited before the next. */
   readonly isSerial?: true
   /** Whether the tasks are bytes, of which only a few may be under way. */
@@ -27,6 +30,7 @@ export function chooseWaitMs(n: number): number {
 
 export const LOADS = {
   tiny: { workers: 2, createTask: (n) => ({ n }) },
+  crowd: { workers: 2, sockets: 100, createTask: (n) => ({ n }) },
   large: { workers: 2, isLarge: true, createTask: () => large },
   serial: { workers: 1, isSerial: true, createTask: (n) => ({ n }) },
   uneven: { workers: 4, createTask: (n) => ({ n, waitMs: chooseWaitMs(n) }) },

@@ -16,6 +16,7 @@ const PEERS_FOLDER = join(import.meta.dirname, '../engine')
 const TURN_MS = 400
 /** V8 needs thousands of tasks to optimise the workers. BullMQ would take minutes for as many large ones. */
 const LONG_WARM_UP = 6000
+const JOB_TASKS = 100_000
 const PUSH_PULL = ['czmq PUSH/PULL', 'zeromq.js PUSH/PULL'] as const
 const POOLS = ['piscina', 'BullMQ'] as const
 
@@ -124,10 +125,39 @@ async function measureAll(): Promise<string> {
   return formatTable(['', ...columns.map(({ title }) => title)], [...rows, ratios])
 }
 
+/** Runs jobs of a fixed size, so that each has the same share of the small batches at its start and end. */
+async function startJobs(load: LoadName, size: number): Promise<Runner> {
+  const runner = (await startContestant('Dispatcher', load)) as Runner
+  return {
+    ...runner,
+    async run(count) {
+      for (let left = count; left > 0; left -= size) await runner.run(Math.min(left, size))
+    },
+  }
+}
+
+async function measureScale(): Promise<string> {
+  const size = settings.smoke ? 1000 : JOB_TASKS
+  const first = '2 workers'
+  const starters = {
+    [first]: () => startJobs('tiny', size),
+    '200 workers': () => startJobs('crowd', size),
+    '2 workers, ten times the tasks': () => startJobs('tiny', 10 * size),
+    '200 workers, ten times the tasks': () => startJobs('crowd', 10 * size),
+  }
+  const results = await compareRates(starters, { step: 10 * size })
+  const rows = Object.entries(results).map(([name, samples]) => [
+    name,
+    formatValue(pick(samples, 'cpu')),
+    formatRatio(pick(samples, 'cpu'), pick(results[first], 'cpu')),
+  ])
+  return formatTable(['tiny tasks', 'µs of CPU', `÷ ${first}`], rows)
+}
+
 installPeers(PEERS_FOLDER)
 await runCommand({
   page: 'benchmark/tasks/README.md',
-  benchmarks: { tasks: measureAll },
+  benchmarks: { tasks: measureAll, scale: measureScale },
   describePeers: () => [
     describePackage(ROOT, 'zeromq'),
     ...['piscina', 'bullmq'].map((name) => describePackage(PEERS_FOLDER, name)),

@@ -21,11 +21,14 @@ export const dispatcher: Contestant = {
       run: async (task) => (await tasks.run(task)).n,
     }
   },
-  async serve(_, address) {
-    const worker = new (await import('czmq')).TaskWorker<Task, Result>()
-    worker.connect(address)
-    void worker.serve(work)
-    await worker.waitForPeers(1)
+  async serve({ sockets = 1 }, address) {
+    const { TaskWorker } = await import('czmq')
+    for (let count = 0; count < sockets; count++) {
+      const worker = new TaskWorker<Task, Result>()
+      worker.connect(address)
+      void worker.serve(work)
+      await worker.waitForPeers(1)
+    }
   },
 }
 

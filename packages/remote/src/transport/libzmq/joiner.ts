@@ -8,8 +8,11 @@ import type { Frame, Send } from '../../protocol/messages.ts'
 const FLUSH = ''
 /** A message after a longer pause begins no burst. */
 const PAUSE_MS = 1
-/** A longer burst is written in parts, so that the peer works meanwhile. Direct sockets have the same limit. */
-const BATCH_WINDOW_MS = 0.2
+/**
+ * A longer burst is written in parts, so that the peer works meanwhile. With the 0.2 ms of direct sockets, 64 calls
+ * would often leave as one part, and both ends would take turns to wait for each other.
+ */
+const BATCH_WINDOW_MS = 0.05
 /** The fewest messages in such a part. A thread that alternates between many peers would otherwise join none. */
 const MIN_BATCH_MESSAGES = 16
 
@@ -33,8 +36,9 @@ interface JoiningRoute {
  */
 export class Joiner {
   readonly #route: JoiningRoute
+  /** The number of messages in the current burst; 0 if there is none. */
   #burstLength = 0
-  #expectsBurst = false
+  #lastBurstLength = 0
   /** When the last message was sent by itself, and the number of reads until then. */
   #sentAt = 0
   #readCount = -1
@@ -53,8 +57,12 @@ export class Joiner {
     return line === null ? this.#sendAlone(frames) : this.#hold(line, now)
   }
 
+  get #expectsBurst(): boolean {
+    return this.#lastBurstLength > 1
+  }
+
   #isInBurst(now: number): boolean {
-    if (this.#expectsBurst || this.#burstLength > 0) return true
+    if (this.#burstLength > 0 || this.#expectsBurst) return true
     return this.#readCount === this.#route.countReads() && now - this.#sentAt < PAUSE_MS
   }
 
@@ -69,15 +77,21 @@ export class Joiner {
 
   #hold(line: string, now: number): boolean {
     if (!this.#route.sendLine(line)) return false
-    if (this.#burstLength++ === 0) setImmediate(this.#endBurst)
+    if (this.#burstLength === 0) this.#beginBurst()
+    this.#burstLength++
     if (this.#heldCount++ === 0) this.#heldSince = now
     if (this.#heldCount >= MIN_BATCH_MESSAGES && now - this.#heldSince >= BATCH_WINDOW_MS) this.#flush()
     return true
   }
 
-  readonly #endBurst = (): void => {
+  #beginBurst(): void {
     // An unexpected burst includes the message that was sent by itself just before
-    this.#expectsBurst = this.#burstLength > 1 || !this.#expectsBurst
+    if (!this.#expectsBurst) this.#burstLength = 1
+    setImmediate(this.#endBurst)
+  }
+
+  readonly #endBurst = (): void => {
+    this.#lastBurstLength = this.#burstLength
     this.#burstLength = 0
     this.#flush()
   }

@@ -25,13 +25,15 @@ export type Starter = () => Promise<Runner | null> | Runner | null
 export interface Plan {
   /** The minimum number of warm-up operations. The default is 10,000, so that V8 has optimised the code. */
   readonly warmUp?: number
+  /** The minimum duration of the warm-up in milliseconds. The default is 0. */
+  readonly warmUpMs?: number
   /** The number of operations in a turn (one call of `run`) is a multiple of `step`. The default is 1. */
   readonly step?: number
   /** The intended duration of a turn in milliseconds. The default is 150. */
   readonly turnMs?: number
 }
 
-const DEFAULT_PLAN = { warmUp: 10_000, step: 1, turnMs: 150 }
+const DEFAULT_PLAN = { warmUp: 10_000, warmUpMs: 0, step: 1, turnMs: 150 }
 const TURNS_PER_RUN = 4
 const MIN_WARM_UP_TURNS = 4
 /**
@@ -67,16 +69,17 @@ function isSteady(rates: number[]): boolean {
 }
 
 /**
- * Runs a contestant until it has done at least `plan.warmUp` operations and its rate is steady. Returns the
- * number of operations for each measured turn.
+ * Runs a contestant until it has had the plan's minimal warm-up, and its rate is steady. Returns the number of
+ * operations for each measured turn.
  */
 export async function warmUp(runner: Runner, plan: Plan = {}): Promise<number> {
-  const { warmUp: minimum, step, turnMs } = { ...DEFAULT_PLAN, ...plan }
+  const { warmUp: minimum, warmUpMs, step, turnMs } = { ...DEFAULT_PLAN, ...plan }
   if (settings.smoke) return step
   const roundToSteps = (count: number) => step * Math.max(1, Math.round(count / step))
   const rates: number[] = []
   let [count, done] = [step, 0]
-  while (done < minimum || !isSteady(rates)) {
+  const end = performance.now() + warmUpMs
+  while (done < minimum || performance.now() < end || !isSteady(rates)) {
     const time = await measureTime(() => runner.run(count))
     // Ignore very short turns, and the first turn, which can include the start of the processes
     if (done > 0 && time >= turnMs / 2) rates.push(count / time)

@@ -18,8 +18,11 @@ export interface Measurement extends Plan {
 const MIB = 1024 * 1024
 const IN_FLIGHT = 64
 const BATCH = 1000
-/** Calls get a longer warm-up, because some contestants are still speeding up after the default one. */
-const CALL_PLAN = { warmUp: 15_000 }
+/**
+ * Calls get a longer warm-up. While V8 compiles on the same cores, a rate can look steady for a second, and
+ * then double.
+ */
+const CALL_PLAN = { warmUp: 15_000, warmUpMs: 2500 }
 
 function withClient(createWork: (client: Client) => Work | undefined, plan: Plan = {}): Measurement {
   return { ...plan, prepare: async (connect) => createWork(await connect()) }

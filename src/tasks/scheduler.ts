@@ -9,7 +9,7 @@ import { Crew } from './crew.ts'
 import { Batch, Link, type Send } from './link.ts'
 import { createLossError, createTaskError, type Task } from './task.ts'
 import { TaskList } from './task-list.ts'
-import { SendWindow, WINDOW_TASKS } from './window.ts'
+import { chooseBatchSize, SendWindow } from './window.ts'
 import { FormatError, MAX_BATCH_BYTES, type Order, PROTOCOL_VERSION, type Reply } from './wire.ts'
 
 /** A task fails once this many workers were lost with it, and this many of them had no other task. */
@@ -227,12 +227,9 @@ export class Scheduler {
     return this.#findNext(this.#waiting) !== null
   }
 
-  /** Batches shrink with the list, so that the last tasks are spread over all the slots that the window can fill. */
   #sendWaiting(link: Link): void {
-    const { batchSize } = link.pace
-    const slots = Math.min(this.crew.slots, WINDOW_TASKS / batchSize)
-    const share = Math.ceil(this.#waiting.size / (2 * slots))
-    this.#sendFrom(this.#waiting, link, Math.min(batchSize, share))
+    const size = chooseBatchSize(link.pace.batchSize, this.#waiting.size, this.crew.slots)
+    this.#sendFrom(this.#waiting, link, size)
   }
 
   #sendSuspects(link: Link): void {

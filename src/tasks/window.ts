@@ -7,6 +7,16 @@ export const WINDOW_TASKS = 8192
 /** After this time, a full window is cleared, so that slow, distant or stuck workers do not hold up the others. */
 export const WINDOW_MS = 10
 
+/**
+ * Batches shrink with the waiting tasks, so that the last ones are spread over the slots that the window can fill.
+ * One task is left for each other slot, because the tasks may be much longer than the earlier ones.
+ */
+export function chooseBatchSize(most: number, waitingCount: number, slots: number): number {
+  const windowSlots = Math.min(slots, WINDOW_TASKS / most)
+  const shared = Math.max(1, waitingCount - (slots - windowSlots))
+  return Math.min(most, Math.ceil(shared / (2 * windowSlots)))
+}
+
 /** Counts the tasks of the batches that were sent since it was last cleared, and have no reply yet. */
 export class SendWindow {
   readonly #batches = new Set<Batch>()

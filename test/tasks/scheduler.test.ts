@@ -176,6 +176,18 @@ describe('the scheduler of tasks', () => {
     assert.deepEqual([sizesOf(workers), scheduler.sentCount], [Array(16).fill(1024), 16 * 1024])
   })
 
+  // The tasks that follow tiny ones may be long
+  for (const [size, count] of [
+    [32, 32],
+    [200, 200],
+    [200, 1000],
+  ] as const)
+    it(`leaves none of ${size} fast workers idle with ${count} tasks`, () => {
+      const workers = createFastWorkers(size)
+      add(count)
+      assert.equal(sizesOf(workers).length, size)
+    })
+
   for (const [what, act] of Object.entries<(worker: Worker) => unknown>({
     answers: (worker) => worker.finish(),
     leaves: (worker) => worker.send({ end: true }),

@@ -116,9 +116,9 @@ describePatched('end', () => {
     await push.waitForPeers(2)
     await push.sendMany([...BACKLOG, ...BACKLOG])
     leaving.close()
-    const ending = codeOf(push.end())
+    const ending = assert.rejects(push.end(), { code: 'ECONNRESET', message: /were lost.*catch this error/ })
     for (const _ of BACKLOG) await staying.receive()
-    assert.equal(await ending, 'ECONNRESET')
+    await ending
   })
 
   it('reports a rejection, and a peer of another type', async () => {
@@ -133,7 +133,7 @@ describePatched('end', () => {
       push.connect(address)
       await push.send('task')
       await server.bind(address)
-      await assert.rejects(push.end(), { code, message: /messages were lost, because/ })
+      await assert.rejects(push.end(), { code, message: /messages were lost, because .*\. Check / })
     }
   })
 

@@ -4,6 +4,7 @@
 import { findNearestName } from '../../../shared/src/suggestions.ts'
 import { BadRequest } from '../common/errors.ts'
 import type { Member } from './members.ts'
+import { describeMissing } from './missing-argument.ts'
 import type { Argument } from './signature.ts'
 
 type NamedArguments = Readonly<Record<string, unknown>>
@@ -58,7 +59,8 @@ function checkNames(member: Member, args: readonly Argument[], values: NamedArgu
   const missing = args.find(
     (each, index) => isRequired(member, each, index) && !Object.hasOwn(values, each.name),
   )
-  if (missing) throw new BadRequest(`Method '${member.name}' requires argument '${missing.name}'`)
+  if (missing)
+    throw new BadRequest(`Method '${member.name}' ${describeMissing(missing, Object.values(values))}`)
 }
 
 /**

@@ -57,6 +57,6 @@ export function createUnavailableError(text: string, cause: Error | undefined): 
 /** Returns the error for a call whose session state the service has lost. */
 export function createSessionExpiredError(): SessionExpired {
   return new SessionExpired(
-    'The session has ended, and its state in the service is lost; the next call starts a new session',
+    'The session has ended, and its state in the service is lost; the next call starts a new session. Restore that state, as by logging in again, and repeat the call',
   )
 }

@@ -66,6 +66,7 @@ describe("a proxy's first call after a restart", () => {
         await restart()
         const together = [login.use('staging'), rows.insert(), rows.insert()]
         await Promise.all(together.map((each) => assert.rejects(each, SessionExpired)))
+        for (const each of together) await assert.rejects(each, /Restore that state.*repeat the call/)
         await login.use('staging')
         await rows.insert()
         assert.deepEqual(written, ['staging'])

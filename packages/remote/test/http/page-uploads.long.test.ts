@@ -77,7 +77,7 @@ describeWith('chromium', hasBrowser, "the dashboard's uploads", function () {
       await showMethod(method)
       assert.deepEqual(await listFields(), fields)
       await submit()
-      await waitForText(page, '.result [role=alert]', /requires argument 'name'$/)
+      await waitForText(page, '.result [role=alert]', /requires argument 'name'; send it with the upload/)
       assert.deepEqual(await listFields('[aria-invalid=true]'), ['name'])
       await page.locator('[data-argument=name]').fill(method)
       await submit()

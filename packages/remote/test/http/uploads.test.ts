@@ -105,7 +105,7 @@ describe('an upload through the HTTP gateway', () => {
   ] as const) {
     it(`in ${way} does not run without a required argument`, async () => {
       for (const path of ['put', 'put?overwrite=true', 'store', 'keep'])
-        await assertRefused(path, body, /^400 .* requires argument 'name'/)
+        await assertRefused(path, body, /^400 .* requires argument 'name'; send it .* default value/)
       await assertRefused('show', body, /^400 .* requires argument 'fileName'/)
       await assertRefused('compare', body, /^400 .* requires argument 'right'/)
       assert.deepEqual(await post('put?name=a', body), ['<hello>', 'a', false])

@@ -11,6 +11,8 @@ export interface Ssh2Package {
 }
 
 export interface Client extends EventEmitter {
+  /** See {@link dropReplayedInput}. */
+  readonly _protocol?: { readonly paused?: boolean; readonly _pauseBuffer?: Buffer[] }
   connect(options: {
     sock: Duplex
     username: string
@@ -77,4 +79,12 @@ export async function loadSsh2(about: Circumstances): Promise<Ssh2Package> {
       cause,
     })
   }
+}
+
+/**
+ * Call it after a host key was verified asynchronously. ssh2 2.1.0 parses the input that it has kept meanwhile, but
+ * does not forget it. So it would parse it again at the first rekey, and lose the connection with "Bad packet length".
+ */
+export function dropReplayedInput({ _protocol: protocol }: Client): void {
+  if (protocol?.paused === false) protocol._pauseBuffer?.splice(0)
 }

@@ -1,5 +1,5 @@
-// A dispatcher can feed only a few workers with tiny tasks. Batches for all of them would be smaller, or would keep
-// so many tasks open that garbage collection slows it down. So only a window of tasks is under way at once.
+// Limits the number of tasks that have been sent and have no reply. With tiny tasks, a few workers already keep a
+// dispatcher busy. Sending to more of them would only shrink the batches, or add work for the garbage collector.
 
 import type { Batch } from './link.ts'
 

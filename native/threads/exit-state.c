@@ -12,7 +12,7 @@
 
 static atomic_bool s_is_abnormal, s_has_announced_wait;
 static _Atomic int64_t s_longest_linger;
-static int (*s_describe_wait) (char *, size_t);
+static int (*_Atomic s_describe_wait) (char *, size_t);
 static uv_mutex_t s_mutex;              //  Protects s_name. Its holder takes no other lock
 static char s_name [WAIT_NAME_SIZE];
 

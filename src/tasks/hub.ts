@@ -159,6 +159,7 @@ export class Hub {
   /** Closes the socket, and fails all open calls. */
   #fail(error: unknown): void {
     this.#socket.core.close()
+    this.#stopWindowTimer()
     this.#stopWarningTimer()
     for (const feeder of this.feeders) feeder.onClose(error)
     for (const task of this.scheduler.listOpenTasks()) this.scheduler.cancel(task, error)

@@ -7,7 +7,7 @@ import { type PollingCall, pollUntil, requirePatches } from '../io/polling.ts'
 import { checkAbortedOptions, timeoutError, type WaitOptions } from '../io/waiting.ts'
 
 /** What `end` or `drain` waits for. */
-export interface Ending {
+export interface ClosingCall {
   readonly name: string
   readonly isDone: (call: PollingCall, left: number) => Promise<boolean>
   /** Whether the call resolves although a timeout, an abort or a close has ended its wait. */
@@ -27,25 +27,25 @@ export function wasInterrupted(socket: Socket): boolean {
 /** Waits, and then closes the socket. The first check is synchronous. Further calls have the result of the first. */
 export async function closeOnce(
   socket: Socket,
-  ending: Ending,
+  closing: ClosingCall,
   options: WaitOptions | undefined,
 ): Promise<void> {
-  requirePatches(ending.name)
+  requirePatches(closing.name)
   const { core, sender } = internals(socket)
   const call = { core, sender, timeout: checkAbortedOptions(options), signal: options?.signal }
   if (!results.has(socket)) {
     core.checkOpen()
-    results.set(socket, closeWhenDone(socket, ending, call))
+    results.set(socket, closeWhenDone(socket, closing, call))
   }
   await results.get(socket)
 }
 
-async function closeWhenDone(socket: Socket, ending: Ending, call: PollingCall): Promise<void> {
+async function closeWhenDone(socket: Socket, closing: ClosingCall, call: PollingCall): Promise<void> {
   const { core, sender } = call
   sender.refuseMessages()
   try {
-    await waitUntilDone(ending, call)
-    ending.onSuccess?.(call)
+    await waitUntilDone(closing, call)
+    closing.onSuccess?.(call)
   } catch (error) {
     if (core.closed) interrupted.add(socket)
     // A borrowed handle stays open, so its messages are left to its owner
@@ -57,12 +57,12 @@ async function closeWhenDone(socket: Socket, ending: Ending, call: PollingCall):
   }
 }
 
-async function waitUntilDone(ending: Ending, call: PollingCall): Promise<void> {
+async function waitUntilDone(closing: ClosingCall, call: PollingCall): Promise<void> {
   try {
-    if (await pollUntil(call, (left) => ending.isDone(call, left))) return
-    const description = `${call.core.name}.${ending.name} has discarded the remaining messages, because it`
+    if (await pollUntil(call, (left) => closing.isDone(call, left))) return
+    const description = `${call.core.name}.${closing.name} has discarded the remaining messages, because it`
     throw timeoutError({ description }, call.timeout)
   } catch (error) {
-    if (!ending.isDoneEnough?.()) throw error
+    if (!closing.isDoneEnough?.()) throw error
   }
 }

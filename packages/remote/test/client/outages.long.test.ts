@@ -5,8 +5,10 @@ import { Forwarder } from '../../../../test/helpers/forwarder.ts'
 import { portOf } from '../../../../test/helpers/port.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import {
+  Cancelled,
   ConnectionLost,
   type ContextOptions,
+  call,
   current,
   Nameserver,
   ping,
@@ -35,6 +37,7 @@ for (const { name: transport, options: sockets } of TRANSPORTS)
           await once(current().ending, 'abort')
           listeners.delete(listener)
         },
+        listAborted: (): boolean[] => signals.map((each) => each.aborted),
       }
       const daemon = await start({ ...sockets, grace: 0, linger: 600_000 })
       for (const name of ['com.foo.it', 'org.czmq.it']) daemon.provide(name, service)
@@ -53,8 +56,6 @@ for (const { name: transport, options: sockets } of TRANSPORTS)
       line.cut()
       await command
       line.restore()
-      // The first ping precedes the messages that are repeated after a reconnection
-      await ping(proxy)
       await ping(proxy)
       assert.ok(signals.every((each) => !each.aborted))
       gate.resolve('done')
@@ -102,6 +103,39 @@ for (const { name: transport, options: sockets } of TRANSPORTS)
       await until(() => signals.length === 2 && signals[0]?.aborted === true)
       await Promise.all([...listeners].map((each) => each('order 7')))
       assert.deepEqual(heard, ['order 7'])
+    })
+
+    it('is cancelled before the calls that were made after it had failed', async () => {
+      const { line, proxy, signals } = await connect({ patience: 0 })
+      const failure = assert.rejects(proxy.work(), ConnectionLost)
+      await until(() => signals.length === 1)
+      line.cut()
+      await failure
+      const aborted = proxy.listAborted()
+      line.restore()
+      assert.deepEqual(await aborted, [true])
+    })
+
+    it('is cancelled between the calls that were made before and after its abort', async () => {
+      const { line, proxy, signals } = await connect()
+      const [first, second] = [new AbortController(), new AbortController()]
+      const failures = [first, second].map(({ signal }) =>
+        assert.rejects(call(proxy, { signal }).work(), Cancelled),
+      )
+      await until(() => signals.length === 2)
+      line.cut()
+      const lists = [proxy.listAborted()]
+      for (const each of [first, second]) {
+        each.abort()
+        lists.push(proxy.listAborted())
+      }
+      await Promise.all(failures)
+      line.restore()
+      assert.deepEqual(await Promise.all(lists), [
+        [false, false],
+        [true, false],
+        [true, true],
+      ])
     })
   })
 

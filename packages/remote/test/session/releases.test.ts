@@ -19,7 +19,7 @@ describe('release messages', () => {
     )
   const again = (releases: ReleaseSender): string[] => {
     sent.length = 0
-    releases.resend()
+    releases.beginResend()(Number.POSITIVE_INFINITY)
     return [...sent]
   }
 
@@ -39,11 +39,27 @@ describe('release messages', () => {
     isConnected = true
     releases.discardSentBefore(0)
     assert.deepEqual(again(releases), ['a', 'b'])
-    // A reply confirms nothing if its call was sent before the releases were resent
     releases.discardSentBefore(1)
-    assert.deepEqual(again(releases), ['a', 'b'])
+    assert.deepEqual(again(releases), ['b'])
     releases.discardSentBefore(2)
     assert.deepEqual(again(releases), [])
+  })
+
+  it('are resent before the calls whose replies will confirm them, at each reconnection', () => {
+    const releases = made()
+    releases.send(['a'])
+    nextId = 3
+    releases.send(['b'])
+    releases.send(['c'])
+    for (const _ of [1, 2]) {
+      sent.length = 0
+      const resend = releases.beginResend()
+      for (const id of [1, 2, 3, 4]) {
+        resend(id)
+        sent.push(`call ${id}`)
+      }
+      assert.deepEqual(sent, ['a', 'call 1', 'call 2', 'b', 'c', 'call 3', 'call 4'])
+    }
   })
 
   it('do not pile up on an idle connection, and only one confirmation request is pending at a time', async () => {

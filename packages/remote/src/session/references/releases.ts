@@ -9,7 +9,7 @@ interface ReleaseMessage {
    * The id that the next call had when this message was sent. A reply to a confirming PING with this id or a
    * higher one shows that the peer has received the message.
    */
-  nextCallId: number
+  readonly nextCallId: number
 }
 
 /**
@@ -63,11 +63,15 @@ export class ReleaseSender {
     if (confirmedCount > 0) this.#unconfirmed.splice(0, confirmedCount)
   }
 
-  /** Resends the unconfirmed messages after a reconnection. */
-  resend(): void {
-    for (const each of this.#unconfirmed) {
-      each.nextCallId = this.#nextId()
-      this.#send(each.frames)
+  /**
+   * Begins to resend the unconfirmed messages after a reconnection. The returned function resends those that
+   * preceded the call `id`, so that they keep their places among the calls.
+   */
+  beginResend(): (id: number) => void {
+    const messages = this.#unconfirmed.values()
+    let next = messages.next().value
+    return (id) => {
+      for (; next && next.nextCallId <= id; next = messages.next().value) this.#send(next.frames)
     }
   }
 

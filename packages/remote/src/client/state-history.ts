@@ -10,6 +10,8 @@ export function nextMoment(): number {
 
 /** Whether the sessions of one channel have held state, and when they were lost. */
 export class StateHistory {
+  /** Incremented whenever any channel's connection breaks while its session has state. */
+  static breakCount = 0
   readonly #hasSessions: (name: string) => boolean
   /** The interfaces that were called in the current session. */
   readonly #called = new Set<string>()
@@ -35,8 +37,10 @@ export class StateHistory {
   }
 
   noteBreak(): void {
-    if (!this.#isBroken) this.#brokenAt = nextMoment()
+    if (this.#isBroken) return
     this.#isBroken = true
+    this.#brokenAt = nextMoment()
+    if (this.#hasState) StateHistory.breakCount++
   }
 
   noteWelcome(): void {

@@ -277,3 +277,56 @@ describe('a located proxy with a session', () => {
     assert.equal(await basket.add(), 2)
   })
 })
+
+describe('a located proxy whose service restarts at another address', () => {
+  const { daemon: start, context, also } = useFixtures()
+  class Basket {
+    count = 0
+    add(): number {
+      return ++this.count
+    }
+  }
+
+  /** Returns a proxy that has reported the loss of its session, while there is no successor yet. */
+  async function loseSession() {
+    const nameserver = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' })).address
+    const startService = async () => {
+      const daemon = await start({ nameserver })
+      daemon.provide('com.foo.basket', Basket, { instance: 'session', methods: { add: {} } })
+      await daemon.registered
+      return daemon
+    }
+    const [first, com] = [await startService(), context({ nameserver })]
+    const basket = await com.locate<Basket>('com.foo.basket')
+    await basket.add()
+    await first.close()
+    await com.lookup('com.foo.basket')
+    await assert.rejects(async () => basket.add(), { name: 'SessionExpired' })
+    return { basket, com, startService }
+  }
+
+  it('begins a new session with its next call', async () => {
+    const { basket, startService } = await loseSession()
+    await startService()
+    assert.equal(await basket.add(), 1)
+  })
+
+  it('begins a new session with the calls that wait for the successor', async () => {
+    const { basket, com, startService } = await loseSession()
+    const counts = Promise.all([basket.add(), basket.add(), basket.add()])
+    // After two more lookups, the calls wait at the old address
+    for (const _ of [1, 2]) await com.lookup('com.foo.basket')
+    await startService()
+    assert.deepEqual(await counts, [1, 2, 3])
+  })
+
+  it('fails again if another proxy has restored the state at a service that is gone, too', async () => {
+    const { basket, com, startService } = await loseSession()
+    const second = await startService()
+    await (await com.locate<Basket>('com.foo.basket')).add()
+    await second.close()
+    await startService()
+    await assert.rejects(async () => basket.add(), { name: 'SessionExpired' })
+    assert.equal(await basket.add(), 1)
+  })
+})

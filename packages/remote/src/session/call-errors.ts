@@ -15,20 +15,20 @@ const BACKGROUND_HINT =
 
 /** Returns the error for a call that has timed out. `cause` is the reason why there is no connection. */
 export function createTimeoutError(
-  { isSent, timeout, limitedBy }: PendingCall,
+  { isSent, timeout, waited, limitedBy }: PendingCall,
   cause: Error | undefined,
 ): RemoteError {
   const hint = limitedBy?.isOver && !limitedBy.abortReason ? BACKGROUND_HINT : ''
-  const text = `within ${Math.round(timeout)} ms${hint}`
+  const text = `within ${Math.round(waited + timeout)} ms${hint}`
   return isSent
     ? new Timeout(`There was no reply ${text}`)
     : createUnavailableError(`No service responds ${text}`, cause)
 }
 
 /** Returns the error for a call that has timed out while it waited behind a large message. */
-export function createHeldBackError({ timeout }: PendingCall): Timeout {
+export function createHeldBackError({ timeout, waited }: PendingCall): Timeout {
   return new Timeout(
-    `There was no reply within ${Math.round(timeout)} ms, because the call waited behind a large call. Await that call first, or raise the timeout`,
+    `There was no reply within ${Math.round(waited + timeout)} ms, because the call waited behind a large call. Await that call first, or raise the timeout`,
   )
 }
 

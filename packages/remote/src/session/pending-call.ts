@@ -33,6 +33,7 @@ export interface PendingCall {
   /** When the call times out, from `performance.now()`. */
   deadline: number
   readonly timeout: number
+  readonly waited: number
   readonly hasDefaultTimeout: boolean
   /** The incoming call whose deadline has shortened `timeout`. */
   readonly limitedBy: CallContext | undefined
@@ -52,6 +53,8 @@ export interface CallPolicy {
   target?: CallTarget | undefined
   /** The timeout in milliseconds; Infinity means no limit. */
   timeout: number
+  /** The time that the call has spent before this attempt. Errors add it to `timeout`. */
+  waited?: number | undefined
   /** Whether the program has set no timeout. */
   hasDefaultTimeout?: boolean | undefined
   /** The incoming call whose deadline has shortened `timeout`. */

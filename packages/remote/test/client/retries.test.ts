@@ -15,6 +15,7 @@ import {
   oneway,
   ping,
 } from '../../src/index.ts'
+import { withStoppedClock } from '../helpers/clock.ts'
 import { useFixtures } from '../helpers/fixtures.ts'
 import { useShortReusePeriod } from '../helpers/reuse-period.ts'
 import { useServe } from '../helpers/serve.ts'
@@ -189,6 +190,23 @@ describe('call retries', () => {
     })
     assert.equal(await proxy.work(), 2)
   })
+
+  it('a retry that times out names the whole timeout', () =>
+    withStoppedClock(async (advance) => {
+      let count = 0
+      const gate = Promise.withResolvers<void>()
+      const { proxy } = await serve({
+        work() {
+          advance(++count === 1 ? 60 : 40)
+          if (count === 1) throw new Busy('Not yet', { retry: 1 })
+          return gate.promise
+        },
+      })
+      await assert.rejects(async () => call(proxy, { timeout: 100 }).work(), {
+        message: 'There was no reply within 100 ms',
+      })
+      gate.resolve()
+    }))
 })
 
 describe('a one-way call that waits for a connection', () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { mock } from 'node:test'
+import { setImmediate } from 'node:timers/promises'
 import { until } from '../../../../test/helpers/until.ts'
 import { Backlog } from '../../src/server/backlog.ts'
 import type { IncomingMessage } from '../../src/transport/server-socket.ts'
@@ -43,6 +44,16 @@ describe('the backlog of a daemon', () => {
 
   it('handles two-way calls for 10 ms, then yields to the event loop', async () => {
     assert.equal(await firstSlice('CALL'), 11)
+  })
+
+  it('reads again before a call that came behind a one-way call in a late read', async () => {
+    const { backlog, handled } = start()
+    backlog.add([message('CAST', {})], false, 100)
+    backlog.add([message('CALL', { id: 1 })], false, 50)
+    // The next read follows this iteration's immediates
+    await setImmediate()
+    assert.equal(handled.length, 1)
+    await until(() => handled.length === 2)
   })
 
   it('defers a two-way call while more messages are being read, and keeps later messages in order', () => {

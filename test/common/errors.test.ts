@@ -190,7 +190,7 @@ describe('error messages', () => {
     it('say which directory does not exist', () => {
       assert.throws(() => curveServer(open(new Pull()), { certificate, allow: missing }), {
         code: 'ENOENT',
-        message: `ENOENT: the directory '${missing}' of options.allow does not exist`,
+        message: `ENOENT: the directory '${missing}' of allowed clients does not exist`,
       })
     })
 

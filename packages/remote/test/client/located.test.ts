@@ -329,4 +329,17 @@ describe('a located proxy whose service restarts at another address', () => {
     await assert.rejects(async () => basket.add(), { name: 'SessionExpired' })
     assert.equal(await basket.add(), 1)
   })
+
+  it('fails again after such a loss if its call waits for the next service', async () => {
+    const { basket, com, startService } = await loseSession()
+    const second = await startService()
+    await (await com.locate<Basket>('com.foo.basket')).add()
+    await second.close()
+    await com.lookup('com.foo.basket')
+    const failure = assert.rejects(async () => basket.add(), { name: 'SessionExpired' })
+    for (const _ of [1, 2]) await com.lookup('com.foo.basket')
+    await startService()
+    await failure
+    assert.equal(await basket.add(), 1)
+  })
 })

@@ -39,13 +39,14 @@ describe('release messages', () => {
     isConnected = true
     releases.discardSentBefore(0)
     assert.deepEqual(again(releases), ['a', 'b'])
+    // A reply confirms nothing if its call was made before the releases were resent
     releases.discardSentBefore(1)
-    assert.deepEqual(again(releases), ['b'])
+    assert.deepEqual(again(releases), ['a', 'b'])
     releases.discardSentBefore(2)
     assert.deepEqual(again(releases), [])
   })
 
-  it('are resent before the calls whose replies will confirm them, at each reconnection', () => {
+  it('keep their places among the calls, at each reconnection', () => {
     const releases = made()
     releases.send(['a'])
     nextId = 3

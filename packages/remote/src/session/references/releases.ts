@@ -5,11 +5,13 @@ const MAX_UNCONFIRMED_MESSAGES = 64
 
 interface ReleaseMessage {
   readonly frames: Frame[]
-  /**
-   * The id that the next call had when this message was sent. A reply to a confirming PING with this id or a
-   * higher one shows that the peer has received the message.
-   */
+  /** The id of the first call that was made after this message. */
   readonly nextCallId: number
+  /**
+   * The id that the next call had when this message was last sent. A reply to a confirming PING with this id or
+   * a higher one shows that the peer has received the message.
+   */
+  confirmingId: number
 }
 
 /**
@@ -40,7 +42,8 @@ export class ReleaseSender {
 
   /** Sends a message now, or as soon as there is a connection. */
   send(frames: Frame[]): void {
-    this.#unconfirmed.push({ frames, nextCallId: this.#nextId() })
+    const nextCallId = this.#nextId()
+    this.#unconfirmed.push({ frames, nextCallId, confirmingId: nextCallId })
     if (!this.#send(frames) || this.#isConfirming || this.#unconfirmed.length < MAX_UNCONFIRMED_MESSAGES)
       return
     this.#isConfirming = true
@@ -59,7 +62,8 @@ export class ReleaseSender {
    */
   discardSentBefore(id: number): void {
     let confirmedCount = 0
-    while ((this.#unconfirmed[confirmedCount]?.nextCallId ?? Number.POSITIVE_INFINITY) <= id) confirmedCount++
+    while ((this.#unconfirmed[confirmedCount]?.confirmingId ?? Number.POSITIVE_INFINITY) <= id)
+      confirmedCount++
     if (confirmedCount > 0) this.#unconfirmed.splice(0, confirmedCount)
   }
 
@@ -71,7 +75,10 @@ export class ReleaseSender {
     const messages = this.#unconfirmed.values()
     let next = messages.next().value
     return (id) => {
-      for (; next && next.nextCallId <= id; next = messages.next().value) this.#send(next.frames)
+      for (; next && next.nextCallId <= id; next = messages.next().value) {
+        next.confirmingId = this.#nextId()
+        this.#send(next.frames)
+      }
     }
   }
 

@@ -3,7 +3,7 @@
 /** @typedef {import('./read.mjs').Package} Package */
 
 /**
- * @param {Package} each
+ * @param {Omit<Package, 'sources'>} each
  * @returns {string[]}
  */
 export function findLicenceProblems({ manifest, files, libraries }) {

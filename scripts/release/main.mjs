@@ -5,6 +5,7 @@
 import { parseArgs } from 'node:util'
 import { runScript, SetupError, thisMachine } from '../setup/machine.mjs'
 import { findChangelogProblems, hasReleaseDate, isFirstRelease } from './changelog.mjs'
+import { findFallbackProblems } from './fallbacks.mjs'
 import { findLicenceProblems } from './licences.mjs'
 import { findLinkProblems } from './links.mjs'
 import { sortForPublishing } from './order.mjs'
@@ -49,6 +50,7 @@ function checkRelease(manifests, version) {
   const late = printResults({
     'dependencies in the tarballs': findVersionProblems(packedManifests),
     'files and links': packed.flatMap((each) => findContentProblems(machine, each)),
+    'pinned sources': contents.flatMap(findFallbackProblems),
     licences: contents.flatMap(findLicenceProblems),
     sizes: contents.flatMap(findSizeProblems),
   })

@@ -10,6 +10,7 @@ import { run, SetupError } from '../setup/machine.mjs'
  * @property {import('./versions.mjs').Manifest} manifest
  * @property {Map<string, number>} files their sizes in bytes
  * @property {string[]} libraries the libraries in the native binary, if any, including the compiler's
+ * @property {Record<string, import('../prebuild/sources.mjs').Source>} sources what the native binary was built from
  */
 
 /**
@@ -24,6 +25,7 @@ export function readPackage(machine, { file, entries }) {
     manifest: read('package.json'),
     files: parseSizes(runTar(machine, ['tzvf', file])),
     libraries: Object.keys({ ...versions.sources, ...versions.compiler }),
+    sources: versions.sources,
   }
 }
 

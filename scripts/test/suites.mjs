@@ -1,5 +1,7 @@
 // The test suites. `npm test -- NAME` runs one, and `npm test -- --list` prints them.
 
+import { provideStableArchives } from '../prebuild/sources.mjs'
+import { thisMachine } from '../setup/machine.mjs'
 import { listTestFiles } from './files.mjs'
 import { requireLibzmq, requireMacosBuilds } from './requirements.mjs'
 import { listHeavyTests, listLightTests, listShellTests, listWorkaroundTests } from './selections.mjs'
@@ -132,6 +134,12 @@ const SUITES_OF_PLATFORMS = {
     purpose: 'each patch of the C libraries compiles on its predecessors',
     program: ['scripts/prebuild/fork.mjs', 'check'],
     setup: 'build',
+  },
+  fallback: {
+    purpose: "a build from a mirror that has only the files of Debian's stable suite",
+    minutes: 2,
+    files: ['test/package/fallback.ts'],
+    prepare: () => void provideStableArchives(thisMachine()),
   },
   upstream: {
     purpose: "libzmq's own tests, with our patches",

@@ -1,6 +1,7 @@
 import { invalidType, invalidValue } from '../common/errors.ts'
 import { setImmediate } from '../common/timers.ts'
 import { internals } from './base/socket.ts'
+import type { ReceiveLoop } from './io/outcome.ts'
 import { Queue } from './io/queue.ts'
 import { type Readiness, readinessOf } from './io/readiness.ts'
 import { checkWaitOptions, type TimedOperation, Waiter, type WaitOptions } from './io/waiting.ts'
@@ -14,6 +15,7 @@ export interface PollEvent<S extends ReadableSocket> {
 
 interface Member<S> {
   readonly socket: S
+  readonly loop: ReceiveLoop
   readonly readiness: Readiness
   readonly wake: () => void
 }
@@ -82,11 +84,6 @@ function checkSockets<S extends ReadableSocket>(sockets: Iterable<S>): S[] {
   return [...list]
 }
 
-/** The error of a closed socket that may lack messages of its senders. */
-function failureOf({ socket }: Member<ReadableSocket>): Error | null {
-  return socket.closed ? internals(socket).receiver.senders.failure : null
-}
-
 type Result<S extends ReadableSocket> = IteratorResult<PollEvent<S>, undefined>
 
 class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<S>, undefined> {
@@ -112,9 +109,9 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
   }
 
   #createMember(socket: S): Member<S> {
-    internals(socket).receiver.senders.hasLoop = true
     const member: Member<S> = {
       socket,
+      loop: internals(socket).receiver.beginLoop(),
       readiness: readinessOf(internals(socket)),
       wake: () => {
         this.#watching.delete(member)
@@ -155,19 +152,28 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
 
   #serve(): void {
     while (this.#waiters.size > 0) {
-      const member = this.#nextReady()
-      const failure = member && failureOf(member)
-      if (failure) this.#waiters.shift()?.reject(failure)
-      else if (member) this.#waiters.shift()?.resolve({ value: { socket: member.socket }, done: false })
-      else if (this.#watching.size + this.#candidates.size > 0) return
-      else this.#waiters.shift()?.resolve({ value: undefined, done: true })
+      try {
+        const result = this.#nextResult()
+        if (!result) return
+        this.#waiters.shift()?.resolve(result)
+      } catch (error) {
+        this.#waiters.shift()?.reject(error)
+      }
     }
     this.#scheduleUnwatch()
   }
 
+  /** Returns null if the caller has to wait. */
+  #nextResult(): Result<S> | null {
+    const member = this.#nextReady()
+    if (member) return { value: { socket: member.socket }, done: false }
+    const hasOpenSocket = this.#watching.size + this.#candidates.size > 0
+    return hasOpenSocket ? null : { value: undefined, done: true }
+  }
+
   /**
-   * Returns the first candidate that is readable or has failed. Candidates that are not readable are watched,
-   * and closed ones are dropped.
+   * Returns the first candidate that is readable. Candidates that are not readable are watched. A closed one is
+   * dropped, and throws if it lacks messages.
    */
   #nextReady(): Member<S> | undefined {
     for (let member = this.#candidates.peek(); member; member = this.#candidates.peek()) {
@@ -183,8 +189,8 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
         this.#candidates.push(member)
         return member
       }
-      if (!member.readiness.closed) this.#watch(member)
-      else if (failureOf(member)) return member
+      if (member.readiness.closed) member.loop.finish()
+      else this.#watch(member)
     }
     return undefined
   }

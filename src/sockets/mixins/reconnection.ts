@@ -4,7 +4,7 @@ import { attachments } from '../../raw/records/endpoints.ts'
 import { hasLostPeers } from '../../raw/records/lost-peers.ts'
 import type { Socket } from '../base/socket.ts'
 import { canListen, type Observer } from '../events/observer.ts'
-import { countPeers } from '../io/peers.ts'
+import { countPeers } from '../io/peer-count.ts'
 import { type PollingCall, pollUntil } from '../io/polling.ts'
 
 /** The limit for an attempt that gets no answer, or whose failure cannot be observed. */

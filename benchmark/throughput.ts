@@ -47,12 +47,12 @@ export function measureBothEnds(): Promise<string> {
 /** Measures sending large messages. If a library does not copy, its caller needs a new buffer for new data. */
 export function measureLargeMessages(): Promise<string> {
   const all = libraryContestants()
+  const withVariables = (variables: Record<string, string>): Contestants =>
+    mapValues(all, (each) => ({ ...each, env: { ...each.env, ...variables } }))
   const rows = {
     '1 MiB, the same buffer': all,
-    '1 MiB, a new buffer each time': mapValues(all, (each) => ({
-      ...each,
-      env: { ...each.env, FRESH_BUFFERS: '1' },
-    })),
+    '1 MiB, a new buffer each time': withVariables({ FRESH_BUFFERS: '1' }),
+    '1 MiB, a new buffer that czmq releases': withVariables({ FRESH_BUFFERS: '1', RELEASE_BUFFERS: '1' }),
   }
   return tabulate(LAYOUT, rows, (senders) => compareFlows(senders, 'sends', SIZES['1 MiB']))
 }

@@ -13,7 +13,7 @@ import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { check, serveTurns } from '../method/turns.ts'
 
 const [library = '', mode = '', ...args] = process.argv.slice(2)
-const { Context, context, Dealer, Pull, Push, Reply, Request, XPublisher }: typeof import('czmq') =
+const { Context, context, Dealer, Pull, Push, Reply, Request, release, XPublisher }: typeof import('czmq') =
   await import(library)
 
 if (process.env.SCHEDULING_POLICY) context.threadSchedulingPolicy = Number(process.env.SCHEDULING_POLICY)
@@ -59,8 +59,14 @@ async function push(size: number, parts: number, endpoint: string): Promise<void
   const data = Buffer.alloc(size, 'x')
   const message = parts === 1 ? data : Array.from({ length: parts }, () => data)
   const isFresh = Boolean(process.env.FRESH_BUFFERS)
+  // zeromq.js has no such function, and sends from the caller's memory
+  const isReleased = Boolean(process.env.RELEASE_BUFFERS) && release !== undefined
   await serveTurns(async (count) => {
-    for (let sent = 0; sent < count; sent++) await socket.send(isFresh ? Buffer.from(data) : message)
+    for (let sent = 0; sent < count; sent++) {
+      const fresh = isFresh ? Buffer.from(data) : null
+      await socket.send(fresh ?? message)
+      if (fresh && isReleased) release(fresh)
+    }
   })
   socket.close()
 }

@@ -59,6 +59,15 @@ export function sizeOf(value: Uint8Array): number {
   return byteLengthOf.call(value)
 }
 
+/** Returns bytes that are to be sent. A detached buffer looks empty, and would arrive as an empty frame. */
+export function refuseDetached(name: string, value: Uint8Array): Uint8Array {
+  if (sizeOf(value) > 0 || !(bufferOf.call(value) as ArrayBuffer).detached) return value
+  throw invalidValue(
+    name,
+    'has a buffer that was released or transferred before it was sent. Release it only after the call has finished',
+  )
+}
+
 /**
  * Returns a plain Uint8Array over the same memory, without overridden properties. It is empty if the buffer
  * is detached.

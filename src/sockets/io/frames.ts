@@ -1,7 +1,7 @@
 // Converts outgoing values into frames.
 
 import { types } from 'node:util'
-import { sizeOf } from '../../common/arguments.ts'
+import { refuseDetached, sizeOf } from '../../common/arguments.ts'
 import { invalidType } from '../../common/errors.ts'
 import { MAX_PARTS } from '../../event-loop/index.ts'
 
@@ -23,7 +23,7 @@ export const EMPTY_FRAME: Uint8Array = new Uint8Array(0)
 
 export function frameOf(value: MessageLike | undefined, index = -1): Frame {
   if (typeof value === 'string') return value
-  if (types.isUint8Array(value)) return value
+  if (types.isUint8Array(value)) return refuseDetached('message', value)
   if (typeof value === 'number') return String(value)
   if (value === null) return EMPTY_FRAME
   if (types.isAnyArrayBuffer(value)) return new Uint8Array(value)

@@ -173,6 +173,15 @@ describe('the manual of @czmq/remote', function () {
     assert.equal(await program.waitForExit(), 0)
   })
 
+  for (const name of ['errors', 'failures'])
+    it(`shows what the example of ${name} prints`, async () => {
+      const output = new RegExp(`<!-- examples/${name}.ts -->\n.*?\n\`\`\`text\n(.*?)\n\`\`\``, 's')
+      const [, printed = ''] = output.exec(manual) ?? []
+      const program = run(name)
+      for (const line of printed.split('\n')) assert.equal(await program.readLine(), line)
+      assert.equal(await program.waitForExit(), 0)
+    })
+
   it('has a working example of a dashboard table', async () => {
     const program = run('tables')
     assert.equal(await program.readLine(), 'the table is offered')

@@ -24,7 +24,15 @@ export function convertSsh2Error(
       `${message}. ${negotiationAdvice(legacy, 'Enable newer algorithms on the device.')}`,
       all,
     )
+  if (/Invalid DH subgroup generator/.test(message))
+    return new NegotiationFailed(`${message}. ${refusedGroupAdvice(legacy)}`, all)
   if (level === 'handshake') return new NegotiationFailed(message, all)
   const hint = /before handshake/.test(message) ? `. ${CLOSED_EARLY_ADVICE}` : ''
   return new ConnectionLost(`The connection to ${about.hop} was lost: ${message}${hint}`, all)
+}
+
+/** The advice for a host with which only a group exchange is possible. `legacy` adds older fixed groups. */
+function refusedGroupAdvice(isLegacy: boolean): string {
+  const remedies = "transport: 'openssh', or install ssh2 2.0.0"
+  return `This version of the package ssh2 refuses the group that the host has chosen for the key exchange. Set ${isLegacy ? remedies : `legacy: true, set ${remedies}`}`
 }

@@ -31,7 +31,7 @@ export interface AgentResult<T> {
  * The remote methods of an agent. `device` is the device's name, and `caller` holds the session state that
  * the client relies on. The client stores this state, so that another agent can restore it or report its
  * loss. Generic clients, such as `czmq-remote call`, omit `caller`, and are treated as a single caller.
- * The argument `unused` is ignored, but peers of 0.5.0 send and expect `caller` after it.
+ * The argument `unused` is ignored, but peers of 0.6.0 send and expect `caller` after it.
  */
 export interface AgentApi {
   version(): number

@@ -16,10 +16,10 @@ export function createCaller(): Caller {
 }
 
 /**
- * Returns a caller whose commands are refused with `message`. The message is part of the state, because
- * clients of 0.5.0 return nothing else to an agent. `hasVariables` makes an agent of 0.5.0 report a loss, too.
+ * Returns a caller whose commands are refused with `message`. The message is part of the state, which an
+ * agent's client sends with its next call.
  */
 export function createRefusedCaller(message: string): Caller {
-  const state = { mode: '', unreachablePrompt: null, cdCommands: [], unrepeatable: [], hasVariables: true }
+  const state = { mode: '', unreachablePrompt: null, cdCommands: [], unrepeatable: [], hasVariables: false }
   return { epoch: 'refused', state: { ...state, refusal: message } }
 }

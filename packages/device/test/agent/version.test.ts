@@ -32,7 +32,7 @@ describe("an agent's client", () => {
         async (host) => {
           await rejects(host('reload'), {
             name: 'TypeError',
-            message: 'The agent that drives host is too old. Update it to 0.5.0 or later',
+            message: 'The agent that drives host is too old. Update it to 0.6.0 or later',
           })
           deepEqual(box.typed, [])
           isUpdated = true

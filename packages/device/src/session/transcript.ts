@@ -1,7 +1,7 @@
 /*
  * Transcripts are text that people can read and edit:
  *
- *     === telnet://ops@sw1.example.org, 2026-05-04T13:05:11.804Z, format 2
+ *     === telnet://ops@sw1.example.org, 2026-05-04T13:05:11.804Z, format 3
  *     13:05:12.345 < Username:
  *     13:05:12.346 > ops
  *
@@ -28,7 +28,7 @@ export interface Step {
 }
 
 /** The format of new sessions. It tells a replay which rules the recording has followed. */
-export const FORMAT = 2
+export const FORMAT = 3
 const TITLE_PREFIX = '=== '
 const END_LINE = '=== ended by the device'
 const STATUS_PREFIX = '=== exit status '

@@ -210,7 +210,7 @@ describe('during a trial commit of VyOS,', () => {
       await host.configure('set a', { confirm: 5 })
       for (const line of ['configure', 'save', 'set b', 'commit', 'exit']) await host(line)
     })
-    writeFileSync(file, readFileSync(file, 'utf8').replace(', format 2', ''))
+    writeFileSync(file, readFileSync(file, 'utf8').replace(', format 3', ''))
 
     await using replayed = device({ url: `replay://${file}`, driver: 'vyos' })
     await replayed.configure('set a', { confirm: 5 })

@@ -216,7 +216,7 @@ describe('an unclear reply that starts with %', () => {
   const outputs = { line: '% The moon is full' }
   const failure = 'CommandFailed: line unclear'
   const cases: Record<string, [driver: string, options: ConfigureOptions, outcome: unknown, last: string]> = {
-    'fails configure() after the remaining lines': ['ios', {}, failure, 'end'],
+    'fails configure() at once': ['ios', {}, failure, 'end'],
     'is accepted as a remark': ['ios', { save: true, remarks: [/moon/] }, [], 'write memory'],
     'prevents saving on IOS': ['ios', { save: true }, failure, 'end'],
     'prevents saving on FRRouting': ['frr', { save: true }, failure, 'end'],
@@ -237,26 +237,34 @@ describe('an unclear reply that starts with %', () => {
     it(title, () =>
       captureWarnings(async () => {
         const { outcome, typed } = await runConfigure(name, outputs, options)
-        deepEqual([outcome, typed[1], typed.at(-1)], [expected, 'next', last])
+        deepEqual([outcome, typed.includes('next'), typed.at(-1)], [expected, expected !== failure, last])
       }),
     )
+
+  it('prevents saving if it is the reply to the last line', () =>
+    captureWarnings(async () =>
+      deepEqual(await runConfigure('ios', { next: outputs.line }, { save: true }), {
+        outcome: 'CommandFailed: next unclear',
+        typed: ['line', 'next', 'end'],
+      }),
+    ))
 
   it('prevents the commit on IOS XR; as the reply to "commit", it causes CommandFailed', () =>
     captureWarnings(async () => {
       const { outcome, typed } = await runConfigure('cisco-xr', outputs)
-      deepEqual([outcome, typed.slice(0, 3)], [failure, ['line', 'next', 'abort']])
+      deepEqual([outcome, typed.slice(0, 2)], [failure, ['line', 'abort']])
       equal(
         (await runConfigure('cisco-xr', { commit: outputs.line })).outcome,
         'CommandFailed: commit unclear',
       )
     }))
 
-  it('fails only its own call, which says that the other lines were sent', () =>
+  it('fails only its own call, which says that no further line was sent', () =>
     withScript(
       fixedScript(IOS_MODES[0], outputs, IOS_MODES[1]),
       { driver: 'ios' },
       async ({ host, typed }) => {
-        const message = /"line" is unclear.* remarks \(--remark\).* The other lines were sent$/
+        const message = /"line" is unclear.* remarks \(--remark\).* no further line was sent$/
         await captureWarnings(() => rejects(host.configure(['line', 'next']), { message, delivered: true }))
         await host.save()
         equal(typed.at(-1), 'write memory')

@@ -6,6 +6,7 @@ import { type CommandFailed, config, type Device, device } from '../../src/index
 import { czmqDevice } from '../bed/command.ts'
 import { HAS_FRR, type IsolatedRouter, startIsolatedRouter } from '../bed/frr.ts'
 import { hasProgram } from '../bed/programs.ts'
+import { captureWarnings } from '../bed/warnings.ts'
 
 const CHANGE = config`
   vrf guests
@@ -54,6 +55,23 @@ describeWith('frr and script', HAS_FRR && hasProgram('script'), "FRRouting's vty
       return true
     })
     equal((await host.backup()).includes('10.7.0.0'), false)
+  })
+
+  it('keeps the lines of a refused block out of the outer block', async () => {
+    await host.configure('router bgp 65000')
+    const start = ['router bgp 65000 vrf blue', ' neighbor 192.0.2.1 remote-as 65001']
+    const refused = [' address-family ipv4 labeled-unicast', '  neighbor 192.0.2.1 route-map NONE in']
+    const changes = [
+      [...start, ...refused],
+      [...start, ...refused].map((line) => line.trim()),
+      [...start, ' address-family ipv6 unicast', '  neighbor 192.0.2.1 activate', ...refused],
+    ]
+    for (const lines of changes) {
+      await captureWarnings(() => rejects(host.configure(lines), { name: 'CommandFailed' }))
+      await rejects(host(['configure terminal', ...lines].join('\n')), { name: 'CommandFailed' })
+      await host.enter('privileged')
+    }
+    equal((await host.backup()).includes('route-map NONE'), false)
   })
 
   it('is detected', async () => equal(await host.detect(), 'frr'))

@@ -7,7 +7,7 @@ import { freshFolder } from '../helpers/folder.ts'
 import { filesOf } from './blocks.ts'
 import { ROOT } from './files.ts'
 
-describe('the key script of the CURVE recipes', function () {
+describe('the key script of the page about CURVE with the C-style APIs', function () {
   this.timeout(60_000)
   const folder = freshFolder()
 

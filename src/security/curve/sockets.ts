@@ -20,7 +20,7 @@ export interface UnusedSocket {
 }
 
 const MESH_ADVICE =
-  '. For a CURVE server that also connects to other servers, see "A mesh of routers" in docs/guide/curve-recipes.md'
+  '. For a CURVE server that also connects to other servers, see "A mesh of routers" in docs/guide/security.md'
 
 /** Checks that a socket is still unused, so that none of its traffic has been unencrypted. */
 export function requireUnusedSocket(socket: unknown, role: 'server' | 'client'): UnusedSocket {

@@ -4,8 +4,8 @@ export type PrincipalNameType = 'hostBased' | 'userName' | 'krb5Principal'
 /** Options of authentication and encryption. */
 export interface SecurityOptions {
   /**
-   * Whether this socket is a PLAIN server; `false` by default. Setting `false` does not disable another
-   * mechanism.
+   * Whether this socket is a PLAIN server; `false` by default. If the socket uses another mechanism, assigning
+   * `false` leaves that mechanism on.
    *
    * C: `ZMQ_PLAIN_SERVER`
    */
@@ -27,14 +27,15 @@ export interface SecurityOptions {
   /** The setter also accepts bytes. */
   set plainPassword(value: string | Uint8Array | null)
   /**
-   * Whether this socket is a CURVE server; `false` by default. Setting `false` does not disable another
-   * mechanism.
+   * Whether this socket is a CURVE server; `false` by default. If the socket uses another mechanism, assigning
+   * `false` leaves that mechanism on.
    *
    * C: `ZMQ_CURVE_SERVER`
    */
   curveServer: boolean
   /**
-   * This socket's public key: 40 characters of Z85; `null` by default; it cannot be unset.
+   * This socket's public key, as 40 characters in the text encoding Z85. It is `null` by default, but once you
+   * have set a key, you cannot go back to `null`.
    *
    * C: `ZMQ_CURVE_PUBLICKEY`
    */
@@ -42,7 +43,8 @@ export interface SecurityOptions {
   /** The setter also accepts bytes. */
   set curvePublicKey(value: string | Uint8Array | null)
   /**
-   * This socket's secret key: 40 characters of Z85; `null` by default; it cannot be unset.
+   * This socket's secret key, as 40 characters in the text encoding Z85. It is `null` by default, but once you
+   * have set a key, you cannot go back to `null`.
    *
    * C: `ZMQ_CURVE_SECRETKEY`
    */
@@ -50,9 +52,9 @@ export interface SecurityOptions {
   /** The setter also accepts bytes. */
   set curveSecretKey(value: string | Uint8Array | null)
   /**
-   * The server's public key: 40 characters of Z85; `null` by default; it cannot be unset.
-   * Only for clients: setting it makes the socket a client, even after `curveServer`. A client also needs
-   * `curvePublicKey` and `curveSecretKey`.
+   * For a client, the server's public key, as 40 characters in the text encoding Z85. A client also needs
+   * `curvePublicKey` and `curveSecretKey`. Setting this option makes the socket a client, even if it was a
+   * server before. It is `null` by default, but once you have set a key, you cannot go back to `null`.
    *
    * C: `ZMQ_CURVE_SERVERKEY`
    */
@@ -60,14 +62,15 @@ export interface SecurityOptions {
   /** The setter also accepts bytes. */
   set curveServerKey(value: string | Uint8Array | null)
   /**
-   * Whether this socket is a GSSAPI server; `false` by default. Setting `false` does not disable another
-   * mechanism.
+   * Whether this socket is a GSSAPI (Kerberos) server; `false` by default. If the socket uses another
+   * mechanism, assigning `false` leaves that mechanism on.
    *
    * C: `ZMQ_GSSAPI_SERVER`
    */
   gssapiServer: boolean
   /**
-   * The principal of this socket, up to 255 bytes; `null` by default; it cannot be unset.
+   * This socket's Kerberos name, its principal, of up to 255 bytes. It is `null` by default, but once you have
+   * set a name, you cannot go back to `null`.
    *
    * C: `ZMQ_GSSAPI_PRINCIPAL`
    */
@@ -75,7 +78,8 @@ export interface SecurityOptions {
   /** The setter also accepts bytes. */
   set gssapiPrincipal(value: string | Uint8Array | null)
   /**
-   * The principal of the server, up to 255 bytes; `null` by default; it cannot be unset.
+   * For a client, the server's Kerberos principal, of up to 255 bytes. It is `null` by default, but once you
+   * have set a name, you cannot go back to `null`.
    *
    * C: `ZMQ_GSSAPI_SERVICE_PRINCIPAL`
    */
@@ -101,8 +105,10 @@ export interface SecurityOptions {
    */
   gssapiServicePrincipalNameType: PrincipalNameType
   /**
-   * The ZAP domain that is passed to the authenticator, up to 255 bytes; `null` by default; it cannot be
-   * unset. `''` marks a socket that is meant to be open in spite of the authenticator's address rules.
+   * A name of up to 255 bytes, by which the authenticator tells its servers apart. A socket without a security
+   * mechanism asks the authenticator only if it has such a name. Assign `''` to a socket that should stay open
+   * in spite of the authenticator's address rules. It is `null` by default, but once you have set a name, you
+   * cannot go back to `null`.
    *
    * C: `ZMQ_ZAP_DOMAIN`
    */
@@ -110,8 +116,8 @@ export interface SecurityOptions {
   /** The setter also accepts bytes. */
   set zapDomain(value: string | Uint8Array | null)
   /**
-   * Whether clients are rejected if there is no authenticator; `false` by default. It needs a
-   * {@link zapDomain}: `bind` and `connect` refuse a server without one.
+   * Whether the server refuses all clients while its context has no authenticator; `false` by default. This
+   * works only together with a {@link zapDomain}, so `bind` and `connect` fail if the server has none.
    *
    * C: `ZMQ_ZAP_ENFORCE_DOMAIN`
    */

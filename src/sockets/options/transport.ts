@@ -7,26 +7,29 @@ export interface TransportOptions {
    */
   ipv6: boolean
   /**
-   * Whether TCP probes idle connections: 0 no, -1 (the default) yes. With 1, the defaults of the next three
-   * options are the system's.
+   * Whether the operating system sends probes over an idle TCP connection, to detect that it is dead. 0 turns
+   * the probes off. With -1 (the default), they are on, with czmq's defaults for their count, idle time and
+   * interval. With 1, they are on with the system's defaults.
    *
    * C: `ZMQ_TCP_KEEPALIVE`
    */
   tcpKeepalive: number
   /**
-   * How many probes may go unanswered, from 1 to 127; -1 (the default) means 15.
+   * How many keepalive probes may go unanswered before the connection is closed, from 1 to 127; -1 (the
+   * default) means 15.
    *
    * C: `ZMQ_TCP_KEEPALIVE_CNT`
    */
   tcpKeepaliveCount: number
   /**
-   * How long a connection is idle before it is probed, in seconds from 1 to 32767; -1 (the default) means 60.
+   * How long a connection must be idle before the first keepalive probe, in seconds from 1 to 32767; -1 (the
+   * default) means 60.
    *
    * C: `ZMQ_TCP_KEEPALIVE_IDLE`
    */
   tcpKeepaliveIdle: number
   /**
-   * The time between probes, in seconds from 1 to 32767; -1 (the default) means 60.
+   * The time between two keepalive probes, in seconds from 1 to 32767; -1 (the default) means 60.
    *
    * C: `ZMQ_TCP_KEEPALIVE_INTVL`
    */
@@ -46,7 +49,8 @@ export interface TransportOptions {
   /** The setter also accepts bytes. */
   set tcpAcceptFilter(value: string | Uint8Array | null)
   /**
-   * How long TCP retransmits unacknowledged data, in milliseconds; 0 (the default) uses the system's setting.
+   * How long TCP keeps resending data that the peer does not acknowledge, in milliseconds, before it closes the
+   * connection. With 0 (the default), the operating system decides.
    *
    * C: `ZMQ_TCP_MAXRT`
    */
@@ -122,7 +126,7 @@ export interface TransportOptions {
    */
   multicastLoop: boolean
   /**
-   * The size of the VMCI buffer in bytes, if libzmq supports VMCI.
+   * The buffer size in bytes for VMCI, VMware's transport for virtual machines, if libzmq supports VMCI.
    *
    * C: `ZMQ_VMCI_BUFFER_SIZE`
    */
@@ -146,13 +150,15 @@ export interface TransportOptions {
    */
   vmciConnectTimeout: number
   /**
-   * The maximum number of bytes per read from the network. The default, 8192, grows during a backlog. Draft.
+   * The maximum number of bytes that libzmq reads from the network at once. The default is 8192. If you keep
+   * it, libzmq reads more at once while much data is waiting. Draft.
    *
    * C: `ZMQ_IN_BATCH_SIZE`
    */
   inBatchSize: number
   /**
-   * The maximum number of bytes per write to the network. The default, 8192, grows during a backlog on Linux. Draft.
+   * The maximum number of bytes that libzmq writes to the network at once. The default is 8192. If you keep it,
+   * libzmq on Linux writes more at once while many messages are queued. Draft.
    *
    * C: `ZMQ_OUT_BATCH_SIZE`
    */

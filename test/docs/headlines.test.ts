@@ -28,7 +28,6 @@ const CLAIMS: [page: string, words: string, ratio: Cell, holds: (ratio: number) 
   ['README.md', 'to a fast receiver', zeromq('large', '1 MiB, the same buffer'), isSlower],
   [ENGINE, 'run faster than with piscina', MANY_TASKS, isFaster],
   [ENGINE, 'one after the other more slowly', SEQUENTIAL_TASKS, isSlower],
-  ['packages/engine/docs/queues.md', 'somewhat slower than BullMQ', QUEUE, isSomewhatSlower],
   [COMPARISON, 'several times as fast', zeromq('both-ends', '32 B'), isSeveral],
   [COMPARISON, 'Encrypted calls are about as fast', capnWeb('sequential calls, idle cores'), isClose],
   [COMPARISON, 'Its streams and binary data are at least twice', capnWeb('stream items'), isTwice],

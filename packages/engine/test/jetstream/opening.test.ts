@@ -1,6 +1,7 @@
 import { deepEqual, equal, rejects, throws } from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
+import { readFile } from 'node:fs/promises'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -190,5 +191,13 @@ describeNats('JetStreamQueue with a NATS server', (nats) => {
     const args = [...TYPESCRIPT_FLAGS, example, nats().address]
     const { stdout } = await run(process.execPath, args, { timeout: 60_000 })
     equal(stdout, '1\n4\n9\n')
+  })
+
+  it('runs the durable-resume.ts example, with the output that the manual shows', async () => {
+    const example = join(import.meta.dirname, '../../examples/durable-resume.ts')
+    const args = [...TYPESCRIPT_FLAGS, example, nats().address]
+    const { stdout } = await run(process.execPath, args, { timeout: 60_000 })
+    const manual = await readFile(join(import.meta.dirname, '../../docs/queues.md'), 'utf8')
+    equal(stdout, /```text\n(.*?)```/s.exec(manual)?.[1])
   })
 })

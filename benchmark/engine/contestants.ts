@@ -61,7 +61,8 @@ export const CONTESTANTS = {
     const { sqrt } = module<{ sqrt(value: number): number }>('math')
     return { run: callEach((each) => engines.run(sqrt, each), Math.sqrt), close: () => engines.close() }
   },
-  queue: startQueue,
+  queue: (port: string) => startQueue(port),
+  'python queue': (port: string) => startQueue(port, 'python'),
   piscina: () => startPiscina({}),
   'piscina concurrent': () => startPiscina({ concurrentTasksPerWorker: 64 }),
   async pythonia() {

@@ -2,7 +2,7 @@
 // this process submits short tasks, serves the queue, and reads all results.
 
 import { check } from '../method/turns.ts'
-import { importEngines, importUntyped, numbers, twice, type Work } from './work.ts'
+import { importEngines, importUntyped, numbers, PYTHON, twice, type Work } from './work.ts'
 
 const BULLMQ_BULK_SIZE = 500
 /** BullMQ's guide advises a high concurrency for jobs that hardly compute. */
@@ -24,17 +24,21 @@ interface BullMq {
 }
 
 /** Opens a queue on the NATS server at `port`, and serves it with two engines. */
-export async function startQueue(port: string): Promise<Work> {
-  const { Engines } = await importEngines()
+export async function startQueue(port: string, language: 'node' | 'python' = 'node'): Promise<Work> {
+  const { Engines, python } = await importEngines()
   const { JetStreamQueue } = await importEngines<typeof import('@czmq/engine/jetstream')>('jetstream')
-  const engines = await Engines.start({ count: 2 })
+  const engines = await Engines.start({
+    count: 2,
+    ...(language === 'python' && { language, command: PYTHON }),
+  })
+  const task = language === 'python' ? python<typeof twice>('lambda value: value * 2') : twice
   const queue = await JetStreamQueue.open({ servers: `127.0.0.1:${port}`, name: 'benchmark' })
   const served = queue.serve(engines)
   let batches = 0
   return {
     async run(count) {
       let item = 0
-      for await (const value of queue.map(twice, numbers(count), { id: `batch-${++batches}` }))
+      for await (const value of queue.map(task, numbers(count), { id: `batch-${++batches}` }))
         check(value, twice(item++))
       check(item, count)
     },

@@ -62,11 +62,13 @@ export const PYTHON_ROWS: Record<string, Row> = {
   '`math.sqrt`, sequential, beside pythonia': { own: node('python sqrt'), other: node('pythonia'), step: 1 },
 }
 
+const BESIDE_BULLMQ = { other: { ...node('bullmq'), startServer: startRedis }, step: 5000 }
+
 export const QUEUE_ROWS: Record<string, Row> = {
-  'a durable queue, beside BullMQ': {
-    own: { ...node('queue'), startServer: startNats },
-    other: { ...node('bullmq'), startServer: startRedis },
-    step: 5000,
+  'a durable queue, beside BullMQ': { ...BESIDE_BULLMQ, own: { ...node('queue'), startServer: startNats } },
+  'the same with Python engines': {
+    ...BESIDE_BULLMQ,
+    own: { ...node('python queue'), startServer: startNats },
   },
 }
 

@@ -81,6 +81,18 @@ export class CancellationCheck {
     if (await this.#store.connection.retry(request, signal).catch(() => false)) this.isCancelled = true
   }
 
+  /**
+   * Like `checkRun`, but only as a precaution, so it does not wait for a server that fails to respond.
+   *
+   * @returns the value of `isCancelled`
+   */
+  async checkOnce(): Promise<boolean> {
+    const task = this.firstTask
+    if (!this.isCancelled && task > 0 && (await isKnownCancelled(this.#store, this.#batch, task)))
+      this.isCancelled = true
+    return this.isCancelled
+  }
+
   /** Sets `isCancelled` even if no task is missing, as when the workers keep up with the source. */
   async checkRun(signal: AbortSignal): Promise<void> {
     if (this.#earlierMarker !== null) {

@@ -73,7 +73,7 @@ function packResult({ fields, frames = [] }: StoredItem): Buffer {
   const hash = createHash('sha256').update(`,${JSON.stringify(fields).slice(1)}`)
   for (const frame of frames) hash.update(frame)
   const fingerprint = Number.parseInt(hash.digest('hex').slice(0, 12), 16) + 1
-  return packValue(1, fingerprint, [Buffer.from('"stored"')])
+  return packValue(1, fingerprint, { frames: [Buffer.from('"stored"')] })
 }
 
 describeNats('a queue that 0.3.12 has stored', (nats) => {

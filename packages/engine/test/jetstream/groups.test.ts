@@ -1,0 +1,161 @@
+// What only groups do. short-tasks.long.test.ts tests the promises that hold with and without them.
+
+import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { jetstreamManager } from '@nats-io/jetstream'
+import { connect } from '@nats-io/transport-node'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
+import { until } from '../../../../test/helpers/until.ts'
+import { Engines, python } from '../../src/index.ts'
+import { JetStreamQueue, type QueueOptions } from '../../src/jetstream.ts'
+import { range } from '../items.ts'
+import { FedMap, GROUP, type Item, toValues, work } from './fed-map.ts'
+import { describeNats, Nats } from './nats.ts'
+
+const mode = 'with groups'
+const pythonWork = python<typeof work>(`
+import time
+def work(item, log):
+    with open(log, 'a') as file:
+        file.write(f"{item['n']}\\n")
+    if item.get('does') == 'is slow':
+        time.sleep(0.12)
+    if item.get('does') == 'throws':
+        raise ValueError('no')
+    return {'n': item['n']}`)
+
+describeNats('groups of short tasks', function (nats) {
+  this.timeout(180_000)
+  const folder = freshFolder()
+  const log = () => join(folder(), 'log')
+  let engines: Engines
+  let place: QueueOptions
+  let queue: JetStreamQueue
+  before(async () => {
+    engines = await Engines.start({ count: 1 })
+  })
+  after(() => engines.close())
+  beforeEach(async () => {
+    place = nats().createQueueOptions()
+    queue = await JetStreamQueue.open(place)
+  })
+  afterEach(() => queue.close())
+
+  async function countGroups(): Promise<number> {
+    await using client = await connect({ servers: nats().address, timeout: 60_000 })
+    const { streams } = await jetstreamManager(client, { timeout: 60_000 })
+    const { state } = await streams.info(`czmq-${place.name}-results`, { subjects_filter: '>' })
+    return Object.keys(state.subjects ?? {}).filter((subject) => /\.-\d+$/.test(subject)).length
+  }
+
+  for (const language of ['node', 'python'] as const)
+    it(`end after a slow item, whose successors become single tasks, in ${language}`, async () => {
+      await using own = await Engines.start({ count: 1, language })
+      const serving = queue.serve(own)
+      const task = language === 'node' ? work : pythonWork
+      await using map = await FedMap.start({ mode, queue, place, log: log(), task })
+      map.feed(GROUP, { 0: 'is slow', 1: 'is slow', 5: 'throws' })
+      await map.finish()
+
+      deepEqual(await map.findTasks(), { groups: 1, singles: range(GROUP).slice(1) })
+      deepEqual(map.runs.toSorted(), range(GROUP).toSorted())
+      deepEqual(map.describeFailures(), { 5: 'TaskError' })
+      await queue.close()
+      await serving
+    })
+
+  it('leave no item over after a cancel', async () => {
+    void queue.serve(engines)
+    await using map = await FedMap.start({ mode, queue, place, log: log() })
+    map.feed(GROUP, { 0: 'waits' })
+    await until(() => map.runs.includes(0))
+    await queue.cancel('a')
+    map.release()
+    await map.finish()
+    deepEqual(map.runs, [0])
+    deepEqual((await map.findTasks()).singles, [])
+  })
+
+  it('keep the order of results before an error that ends the loop', async () => {
+    void queue.serve(engines)
+    const items: Item[] = range(5000).map((n) => (n === 2500 ? { n, does: 'throws' } : { n }))
+    let count = 0
+    await rejects(async () => {
+      for await (const value of queue.map(work, items, { id: 'a', args: [log()] }))
+        equal((value as Item).n, count++)
+    }, /item 2500/)
+    equal(count, 2500)
+    ok((await countGroups()) > 0)
+  })
+
+  it('carry arrays and marked values, and count each item in the statistics', async () => {
+    await using own = await Engines.start({ count: 1 })
+    const serving = queue.serve(own)
+    const items = range(2000).map((n) => [
+      new Float64Array([n]),
+      new Map([[n, new Date(n)]]),
+      BigInt(n),
+      { $: n },
+    ])
+    deepEqual(await queue.starmap((...all: unknown[]) => all, items, { id: 'a' }).toArray(), items)
+    deepEqual(await queue.results('a').toArray(), items)
+    ok((await countGroups()) > 0)
+    deepEqual(
+      [...own].map(({ statistics }) => statistics.done),
+      [items.length],
+    )
+    await queue.close()
+    await serving
+  })
+
+  it('do not form with too few retries', async () => {
+    void queue.serve(engines)
+    await queue.map((item: number) => item, range(400), { id: 'a', retries: 1 }).toArray()
+    equal(await countGroups(), 0)
+  })
+
+  it('are not run by engines with maxTasks', async () => {
+    const stop = new AbortController()
+    const first = queue.serve(engines, { signal: stop.signal })
+    await using map = await FedMap.start({ mode, queue, place, log: log() })
+    stop.abort()
+    await first
+
+    await using limited = await Engines.start({ count: 1, maxTasks: 1000 })
+    const serving = queue.serve(limited)
+    map.feed(GROUP)
+    await map.finish()
+    deepEqual(await map.findTasks(), { groups: 1, singles: range(GROUP) })
+    deepEqual(map.runs.toSorted(), range(GROUP).toSorted())
+    await queue.close()
+    await serving
+  })
+
+  it('are replaced by the run of a user who may not write results', async () => {
+    const settings = join(folder(), 'nats.conf')
+    const limitedUser =
+      '{ user: limited, password: secret, permissions: { publish: { deny: "czmq.*.result.>" } } }'
+    writeFileSync(settings, `authorization { users: [{ user: full, password: secret }, ${limitedUser}] }`)
+    await using server = await Nats.make('-js', '-c', settings)
+    const full = server.createQueueOptions({ user: 'full', pass: 'secret' })
+    await using worker = await JetStreamQueue.open(full)
+    await using first = await JetStreamQueue.open({ ...full, user: 'limited' })
+    await using second = await JetStreamQueue.open({ ...full, user: 'limited' })
+
+    const stop = new AbortController()
+    const serving = worker.serve(engines, { signal: stop.signal })
+    await using map = await FedMap.start({ mode, queue: first, place: full, log: log() })
+    stop.abort()
+    await serving
+    map.feed(GROUP)
+    await until(async () => (await map.findTasks()).groups === 1)
+    await first.close()
+
+    await second.submit(() => 'corrected', map.items, { id: 'a', args: [log()] })
+    void worker.serve(engines)
+    const expected = [...toValues(map.outcomes), ...range(GROUP).map(() => 'corrected')]
+    deepEqual(await second.results('a').toArray(), expected)
+    deepEqual(map.runs, [])
+  })
+})

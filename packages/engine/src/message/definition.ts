@@ -17,6 +17,9 @@ export type Definition =
  */
 export type Use = 'map' | 'starmap' | 'setup' | 'stream'
 
+/** One of a map's `args` is copied for each call if it contains at most this many values. */
+export const MAX_COPIED_VALUES = 500
+
 /** The body of DEFINE. */
 export type DefineBody = Definition & {
   use?: Use

@@ -9,7 +9,7 @@ export interface Source {
   readonly imports: readonly number[]
 }
 
-/** Each module has `compute`, which lists the versions of all its code, and `identify`, which changes at each load. */
+/** Each module has `compute`, which lists the versions of all its code and data, and `identify`, which changes at each load. */
 export interface Dialect {
   getFile(index: number): string
   getSpecifier(index: number): string
@@ -25,6 +25,8 @@ export function generateSource(dialect: Dialect, index: number, version: number,
   return { text: dialect.format(index, `${index}.${version}`, imports, random), imports }
 }
 
+export const getDataFile = (index: number): string => `m${index}.txt`
+
 const isCommonJs = (index: number) => index % 3 === 2 || index === 4
 const getNodeFile = (index: number) => `m${index}.${isCommonJs(index) ? 'cjs' : 'mjs'}`
 
@@ -33,7 +35,9 @@ export const NODE: Dialect = {
   getSpecifier: (index) => `./${getNodeFile(index)}`,
 
   format(index, label, imports, random) {
-    const lines = ['const id = Math.random()']
+    const folder = isCommonJs(index) ? '__dirname' : 'import.meta.dirname'
+    const data = `process.getBuiltinModule('fs').readFileSync(${folder} + '/${getDataFile(index)}', 'utf8')`
+    const lines = ['const id = Math.random()', `const data = ${data}`]
     const calls = imports.map((other) => {
       const specifier = `'./${getNodeFile(other)}'`
       const canRequire = isCommonJs(index) && isCommonJs(other)
@@ -48,7 +52,9 @@ export const NODE: Dialect = {
     })
 
     const prefix = isCommonJs(index) ? 'exports.' : 'export const '
-    lines.push(`${prefix}compute = async () => '${label}(' + [${calls.map((call) => `await ${call}`)}] + ')'`)
+    lines.push(
+      `${prefix}compute = async () => data + '${label}(' + [${calls.map((call) => `await ${call}`)}] + ')'`,
+    )
     return [...lines, `${prefix}identify = () => id`].join('\n')
   },
 
@@ -62,8 +68,9 @@ export const PYTHON: Dialect = {
   getFile: (index) => `m${index}.py`,
   getSpecifier: (index) => `m${index}`,
 
-  format(_index, label, imports, random) {
-    const top = ['import importlib, random', 'ID = random.random()']
+  format(index, label, imports, random) {
+    const top = ['import importlib, pathlib, random', 'ID = random.random()']
+    top.push(`DATA = pathlib.Path(__file__).with_name('${getDataFile(index)}').read_text()`)
     const inner: string[] = []
     for (const other of imports) {
       const statement = random.pick(
@@ -76,7 +83,7 @@ export const PYTHON: Dialect = {
       else top.push(statement)
     }
 
-    const result = `    return '${label}(' + ','.join([${imports.map((other) => `c${other}()`)}]) + ')'`
+    const result = `    return DATA + '${label}(' + ','.join([${imports.map((other) => `c${other}()`)}]) + ')'`
     return [...top, 'def compute():', ...inner, result, 'def identify(): return ID', ''].join('\n')
   },
 

@@ -1,9 +1,12 @@
 import { XPublisher } from '../index.ts'
 import { closeAfterError, flushAndClose } from './delivery.ts'
 import { catchSignals } from './ending.ts'
+import type { ExecCommand } from './exec.ts'
+import { type ExecOptions, selectCommand } from './exec-option.ts'
 import { selectFormat } from './formats.ts'
-import { type InputOptions, readMessages, repeatMessages } from './input.ts'
+import { type InputOptions, readCommand, readMessages, repeatMessages } from './input.ts'
 import { createSocket, type EndpointOptions, type OpenedSocket } from './opening.ts'
+import { noticeIfSlow } from './output.ts'
 import { ReaderGone, unsentInputError } from './problems.ts'
 import type { TypeName } from './socket-types.ts'
 import { ignoreSubscriptions, waitForSubscriptions } from './subscriptions.ts'
@@ -11,7 +14,7 @@ import { ProgressCounter } from './tally.ts'
 import { receiveAll, sendAll, type TransferOptions } from './transfer.ts'
 
 /** The options of the commands that send or receive messages. */
-export interface ExchangeOptions extends EndpointOptions, InputOptions, TransferOptions {
+export interface ExchangeOptions extends EndpointOptions, ExecOptions, InputOptions, TransferOptions {
   wait?: number | undefined
   quiet?: boolean | undefined
 }
@@ -22,15 +25,18 @@ export async function send(
   endpoints: readonly string[],
   options: ExchangeOptions,
 ): Promise<void> {
+  const command = selectCommand(options)
   catchSignals()
   const publishes = type === 'pub' || type === 'xpub'
   const opened = await createSocket(publishes && options.wait ? 'xpub' : type, endpoints, {
     ...options,
     sends: true,
   })
-  await withSocket(opened, process.stdin, options, async (tally) => {
-    await awaitPeers(opened, options)
-    await sendAll(opened, readInput(type, options), options, tally)
+
+  await withSocket(opened, command ? {} : process.stdin, options, async (tally) => {
+    if (command && type === 'push') await awaitReceivers(opened, options)
+    else await awaitPeers(opened, options)
+    await sendAll(opened, readInput(type, command, options), options, tally)
   })
 }
 
@@ -82,11 +88,27 @@ export async function sendAndReceive(
   })
 }
 
-function readInput(type: TypeName, options: ExchangeOptions): AsyncIterable<Buffer[]> {
+function readInput(
+  type: TypeName,
+  command: ExecCommand | null,
+  options: ExchangeOptions,
+): AsyncIterable<Buffer[]> {
+  if (command) return readCommand(command, options, type === 'router')
   const { count, message, file } = options
   const messages = readMessages(options, type === 'router')
   const isGiven = message !== undefined || file !== undefined
   return isGiven && count !== undefined ? repeatMessages(messages, count) : messages
+}
+
+/**
+ * A stage starts its command only once its output has a peer. An absent receiver would not learn of the command's
+ * failure, and the stage would keep its input for the receiver of a later run.
+ */
+async function awaitReceivers(opened: OpenedSocket, options: ExchangeOptions): Promise<void> {
+  using _notice = noticeIfSlow(
+    'waiting for receivers before the command starts; use --timeout to limit the time',
+  )
+  await awaitPeers(opened, { ...options, wait: options.wait ?? 1 })
 }
 
 async function awaitPeers(

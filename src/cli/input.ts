@@ -3,6 +3,7 @@ import { readFile, stat } from 'node:fs/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { linesOf } from '../common/lines.ts'
 import { checkSignals } from './ending.ts'
+import { type ExecCommand, readOutput } from './exec.ts'
 import { type Format, type FormatOptions, selectFormat } from './formats.ts'
 import { Failure } from './problems.ts'
 
@@ -12,6 +13,7 @@ import { Failure } from './problems.ts'
  */
 const SIGNAL_DELAY_MS = 100
 const LF = 0x0a
+const JSON_SPACES = Buffer.from(' \t\r')
 
 /** The options that select the source of messages. */
 export interface InputOptions extends FormatOptions {
@@ -25,7 +27,19 @@ export function readMessages(options: InputOptions, routed = false): AsyncIterab
   const { message, file, raw } = options
   if (message !== undefined) return readArguments(message, format)
   if (file !== undefined) return readFiles(file, format)
-  return raw ? readFiles(['-'], format) : readStdinLines(format)
+  return raw ? readFiles(['-'], format) : readLines(readChunksOfLines(), format, options)
+}
+
+/** Yields the lines of a command's output, or all of it (`--raw`). Throws if the command fails. */
+export async function* readCommand(
+  command: ExecCommand,
+  options: FormatOptions,
+  routed: boolean,
+): AsyncGenerator<Buffer[]> {
+  const format = selectFormat(options, routed)
+  const chunks = readOutput(command)
+  if (options.raw) yield format.wrap(Buffer.concat(await Array.fromAsync(chunks)))
+  else yield* readLines(chunks, format, options)
 }
 
 async function* readArguments(texts: readonly string[], format: Format): AsyncGenerator<Buffer[]> {
@@ -71,11 +85,17 @@ async function rejectIfTruncated(source: Stats | null): Promise<void> {
   await checkSignals()
 }
 
-/** Yields each line of stdin as a message. Frames can be views of stdin's buffers, which are never reused. */
-async function* readStdinLines(format: Format): AsyncGenerator<Buffer[]> {
+/** Yields each line as a message. Frames can be views of the chunks, which are never reused. */
+async function* readLines(
+  chunks: AsyncIterable<Uint8Array>,
+  format: Format,
+  { json }: FormatOptions,
+): AsyncGenerator<Buffer[]> {
   let number = 0
-  for await (const line of linesOf(readChunksOfLines())) {
+  for await (const line of linesOf(chunks)) {
     number++
+    // Files of JSON Lines often have blank lines
+    if (json && line.every((byte) => JSON_SPACES.includes(byte))) continue
     yield decodeLine(line, format, number)
   }
 }

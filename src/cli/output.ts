@@ -3,8 +3,10 @@ import { escapeLines } from '../../packages/shared/src/terminal.ts'
 import { interruption } from './ending.ts'
 import { ReaderGone } from './problems.ts'
 
-/** The error that ended stdout, if any. EPIPE becomes `ReaderGone`, which is not reported as a failure. */
+/** The delay before the user is told that the command is waiting. */
+const SLOW_NOTICE_DELAY_MS = 5000
 
+/** The error that ended stdout, if any. EPIPE becomes `ReaderGone`, which is not reported as a failure. */
 let stdoutError: Error | null = null
 /** Resumes the pending call of `print`. */
 let wake: () => void = () => undefined
@@ -53,4 +55,9 @@ export async function printLine(line: string): Promise<void> {
 /** Prints a status message on stderr. */
 export function printNotice(text: string): void {
   process.stderr.write(`czmq: ${escapeLines(text)}\n`)
+}
+
+/** Prints a notice after a few seconds, unless the result has been disposed of by then. */
+export function noticeIfSlow(notice: string): Disposable {
+  return setTimeout(printNotice, SLOW_NOTICE_DELAY_MS, notice).unref()
 }

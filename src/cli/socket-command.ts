@@ -1,4 +1,5 @@
-import { Command, Option } from 'commander'
+import { type Command, Option } from 'commander'
+import { SocketCommand } from './exec-option.ts'
 import {
   collect,
   collectEndpoints,
@@ -23,7 +24,7 @@ export interface Example {
 /** Creates a command with a description and examples. */
 export function createCommand(name: string, description: string, ...examples: Example[]): Command {
   const lines = examples.map(({ comment, command }) => `  ${command}    # ${comment}`)
-  return new Command(name)
+  return new SocketCommand(name)
     .description(description)
     .addHelpText('after', `\n${examples.length > 1 ? 'Examples' : 'Example'}:\n${lines.join('\n')}`)
 }

@@ -120,6 +120,31 @@ describe('a restriction that does not reach a socket', () => {
       assert.equal(await statusAt(greet(scene.push(), address)), 400)
     })
 
+    it('refuses a late allow, even beside a CURVE server, until the socket has an empty domain', async () => {
+      const server = scene.pull()
+      const authenticator = curveServer(server, { certificate: service, allow: '*' })
+      const address = server.bindSync(ANY)
+      const open = scene.pull()
+      const openAddress = open.bindSync(ANY)
+      assert.throws(() => authenticator.allow('192.0.2.7'), { ...NO_DOMAIN, address: openAddress })
+      assert.equal(await statusAt(scene.connect(address, guest)), 200)
+
+      open.close()
+      scene.pull({ zapDomain: '' }).bindSync(ANY)
+      authenticator.allow('192.0.2.7')
+      assert.equal(await statusAt(scene.connect(address, guest)), 400)
+      assert.deepEqual(warnings(), [])
+    })
+
+    it('only warns of a late deny, and refuses an allow after it', () => {
+      const authenticator = new Authenticator({ context: scene.context })
+      scene.pull({ zapDomain: 'shop' }).bindSync(ANY)
+      const address = scene.pull().bindSync(ANY)
+      for (const each of ['192.0.2.7', '192.0.2.8']) authenticator.deny(each)
+      assertWarnedOnce(address, NO_DOMAIN.message)
+      assert.throws(() => authenticator.allow('127.0.0.1'), NO_DOMAIN)
+    })
+
     it('takes an empty domain from zsocket, zproxy and gossip', () => {
       using global = zauth.new(zctx.global())
       zauth.deny(global, '192.0.2.7')

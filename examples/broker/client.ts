@@ -14,7 +14,7 @@ const [address = 'tcp://127.0.0.1:5559', timeout = '2500'] = process.argv.slice(
 const socket = new Request({ relaxed: true, correlate: true, linger: 0 })
 socket.connect(address)
 
-for await (const request of createInterface({ input: process.stdin })) {
+for await (const request of createInterface({ input: process.stdin, crlfDelay: Infinity })) {
   try {
     await socket.send(request, { timeout: Number(timeout) })
     const [reply] = await socket.receive({ timeout: Number(timeout) })

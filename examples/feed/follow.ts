@@ -14,10 +14,19 @@ export interface FollowOptions {
 /** `values` is the whole state of the topic. After `'silence'`, it is unknown until the next snapshot. */
 export type Update =
   | { type: 'snapshot'; values: ReadonlyMap<string, unknown> }
-  | { type: 'change'; values: ReadonlyMap<string, unknown>; key: string }
+  | { type: 'change'; values: ReadonlyMap<string, unknown>; keys: ReadonlySet<string> }
   | { type: 'silence' }
 
-/** Yields a snapshot of a topic, and then its changes. After a gap or silence, it begins again. */
+/** What a follower knows of its topic. */
+interface State {
+  values: Map<string, unknown>
+  position: { epoch: string | undefined; number: number }
+}
+
+/**
+ * Yields a snapshot of a topic, and then its changes. Each update has all changes that have arrived, so a slow loop skips
+ * old values. After a gap or silence, it begins again.
+ */
 export async function* follow(topic: string, options: FollowOptions): AsyncGenerator<Update> {
   for (;;) {
     try {
@@ -39,24 +48,34 @@ async function* followUntilGap(topic: string, options: FollowOptions): AsyncGene
   changes.connect(addresses[0])
   // A message proves that the subscription is active, so no change after the snapshot is missed
   await changes.receive({ signal })
-  const { values, position } = await fetchSnapshot(topic, options)
-  yield { type: 'snapshot', values }
+  const state = await fetchSnapshot(topic, options)
+  yield { type: 'snapshot', values: state.values }
 
   for (;;) {
-    const [name, positionFrame, entry] = await changes.receive({ signal })
-    // A subscription also matches longer names
-    if (String(name) !== topic) continue
-    const { epoch, number } = parsePosition(positionFrame)
-    if (epoch !== position.epoch) return
-    if (number <= position.number) continue
-    if (entry === undefined || number > position.number + 1) return
-
-    position.number = number
-    const [key, value] = JSON.parse(String(entry)) as [string, unknown?]
-    if (value === undefined) values.delete(key)
-    else values.set(key, value)
-    yield { type: 'change', values, key }
+    const keys = new Set<string>()
+    let message: Buffer[] | null = await changes.receive({ signal })
+    for (; message; message = changes.tryReceive()) {
+      // A subscription also matches longer names
+      if (String(message[0]) !== topic) continue
+      if (apply(state, message, keys) === 'gap') return
+    }
+    if (keys.size > 0) yield { type: 'change', values: state.values, keys }
   }
+}
+
+/** Applies a change, and adds its key to `keys`. A heartbeat has no entry, and can only reveal a gap. */
+function apply({ values, position }: State, [, positionFrame, entry]: Buffer[], keys: Set<string>) {
+  const { epoch, number } = parsePosition(positionFrame)
+  if (epoch !== position.epoch) return 'gap'
+  if (number <= position.number) return 'known'
+  if (entry === undefined || number > position.number + 1) return 'gap'
+
+  position.number = number
+  const [key, value] = JSON.parse(String(entry)) as [string, unknown?]
+  if (value === undefined) values.delete(key)
+  else values.set(key, value)
+  keys.add(key)
+  return 'applied'
 }
 
 async function fetchSnapshot(topic: string, { addresses, timeout = 5000, secure, signal }: FollowOptions) {

@@ -11,6 +11,13 @@ context.linger = 0
 context.rcvtimeo = 5000
 
 
+def receive_all(socket):
+    """Waits for a message, and yields all that are queued, so that a slow reader skips old values."""
+    yield socket.recv_multipart()
+    while socket.poll(0):
+        yield socket.recv_multipart()
+
+
 def follow_until_gap(changes, snapshots):
     changes.subscribe(topic)
     changes.connect(sys.argv[2])
@@ -27,20 +34,22 @@ def follow_until_gap(changes, snapshots):
     yield values
 
     while True:
-        name, position, *entry = changes.recv_multipart()
-        new_epoch, number = position.split()
-        if name != topic or (new_epoch == epoch and int(number) <= last):
-            continue
-        if new_epoch != epoch or not entry or int(number) > last + 1:
-            return
+        known = last
+        for name, position, *entry in receive_all(changes):
+            new_epoch, number = position.split()
+            if name != topic or (new_epoch == epoch and int(number) <= last):
+                continue
+            if new_epoch != epoch or not entry or int(number) > last + 1:
+                return
 
-        last += 1
-        key, *value = json.loads(entry[0])
-        if value:
-            values[key] = value[0]
-        else:
-            values.pop(key, None)
-        yield values
+            last += 1
+            key, *value = json.loads(entry[0])
+            if value:
+                values[key] = value[0]
+            else:
+                values.pop(key, None)
+        if last > known:
+            yield values
 
 
 while True:

@@ -18,7 +18,7 @@ const socket = new Router({ linger: 0 })
 // Use each server's address as its routing id, so that the client can send first
 for (const server of servers) socket.connect(server, { routingId: server })
 
-for await (const request of createInterface({ input: process.stdin })) {
+for await (const request of createInterface({ input: process.stdin, crlfDelay: Infinity })) {
   const reply = await sendRequest(request)
   if (reply === null) process.exitCode = 1
   console.log(`${request}: ${reply ?? `no answer within ${totalTimeout} ms`}`)

@@ -1,12 +1,12 @@
 import { EventEmitter, on } from 'node:events'
 import { setTimeout } from 'node:timers/promises'
 import { CzmqError, Dealer, Request, Subscriber } from 'czmq'
-import { type Content, decode, encode, type Message } from './messages.ts'
+import { type Content, decode, encode, type Message, type Signing } from './messages.ts'
 
 type Channel = 'shell' | 'iopub' | 'stdin' | 'control' | 'hb'
 
 /** The content of a kernel's connection file. */
-export type Connection = Record<'transport' | 'ip' | 'key', string> & Record<`${Channel}_port`, number>
+export type Connection = Signing & Record<'transport' | 'ip', string> & Record<`${Channel}_port`, number>
 
 /** A client of a Jupyter kernel. Its sockets reconnect if the kernel is restarted. */
 export class Client {
@@ -20,12 +20,12 @@ export class Client {
   /** Emits each message under the id of its request. */
   readonly #messages = new EventEmitter().setMaxListeners(0)
   readonly #failure = new AbortController()
-  readonly #key: string
+  readonly #signing: Signing
 
   constructor(connection: Connection) {
-    const { transport, ip, key } = connection
+    const { transport, ip } = connection
     const start = transport === 'ipc' ? `ipc://${ip}-` : `tcp://${ip}:`
-    this.#key = key
+    this.#signing = connection
     this.#iopub.subscribe()
     this.#iopub.connect(start + connection.iopub_port)
     this.#shell.connect(start + connection.shell_port)
@@ -58,7 +58,7 @@ export class Client {
 
     try {
       await using messages = on(this.#messages, id, { signal })
-      await this.#shell.send(encode(this.#key, { ...header, date: new Date() }, content), { signal })
+      await this.#shell.send(encode(this.#signing, { ...header, date: new Date() }, content), { signal })
       for await (const [message] of messages as AsyncIterable<[Message]>) {
         if (message.type === 'status') isIdle = message.content.execution_state === 'idle'
         else yield message
@@ -92,7 +92,7 @@ export class Client {
 
   async #dispatch(socket: Dealer | Subscriber): Promise<void> {
     for await (const frames of socket) {
-      const message = decode(this.#key, frames)
+      const message = decode(this.#signing, frames)
       if (message.parentId) this.#messages.emit(message.parentId, message)
     }
   }

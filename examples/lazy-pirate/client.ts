@@ -12,7 +12,7 @@ import { CzmqError, Request } from 'czmq'
 const [address = 'tcp://127.0.0.1:5555', timeout = '2500', attempts = '3'] = process.argv.slice(2)
 let socket = createSocket()
 
-for await (const line of createInterface({ input: process.stdin })) {
+for await (const line of createInterface({ input: process.stdin, crlfDelay: Infinity })) {
   const reply = await sendWithRetries(line)
   if (reply === null) process.exitCode = 1
   console.log(`${line}: ${reply ?? 'given up'}`)

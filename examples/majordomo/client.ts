@@ -13,7 +13,7 @@ const [address = 'tcp://127.0.0.1:5555', service = 'capitals', timeout = '2500',
   process.argv.slice(2)
 const client = new Client(address, { timeout: Number(timeout), attempts: Number(attempts) })
 
-for await (const line of createInterface({ input: process.stdin })) {
+for await (const line of createInterface({ input: process.stdin, crlfDelay: Infinity })) {
   const reply = await client.request(service, line)
   if (reply === null) process.exitCode = 1
   console.log(`${line}: ${reply ?? 'given up'}`)

@@ -32,8 +32,10 @@ async function watchForKill(): Promise<void> {
 
 async function processTasks(): Promise<void> {
   try {
-    // Take no tasks until the kill signal can arrive, or the sink might finish without this worker
-    await control.waitForPeers(1, { signal: shutdown.signal })
+    // Take no tasks until the sink has both connections. Otherwise it might finish without this worker, and the
+    // sink of the next run would get the results
+    const limits = { signal: shutdown.signal, timeout: 60_000 }
+    for (const each of [results, control]) await each.waitForPeers(1, limits)
     tasks.connect(tasksAt)
     for (;;) {
       const [task = ''] = await tasks.receive({ signal: shutdown.signal })

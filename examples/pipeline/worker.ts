@@ -7,12 +7,14 @@ import type { Result } from './pipeline.ts'
 const [worker, folder = '', tasksEndpoint = '', repliesEndpoint = ''] = process.argv.slice(2)
 const tasks = new Pull({ senders: 1 })
 const replies = new Push({ linger: 0 })
-tasks.connect(tasksEndpoint)
-replies.connect(repliesEndpoint)
 
 try {
-  // The main program may already have been killed
-  await Promise.all([tasks, replies].map((each) => each.waitForPeers(1, { timeout: 60_000 })))
+  // Take no work that has nowhere to go. The waits have a limit, because the main program may have been killed
+  replies.connect(repliesEndpoint)
+  await replies.waitForPeers(1, { timeout: 60_000 })
+  tasks.connect(tasksEndpoint)
+  await tasks.waitForPeers(1, { timeout: 60_000 })
+
   for await (const [index, path = Buffer.of()] of tasks) {
     const result: Result = { index: Number(index), worker: Number(worker), ...hashFile(folder, path) }
     await replies.sendJson(result)

@@ -93,11 +93,15 @@ class Follower {
       this.types.push(update.type)
       if (update.type === 'silence') this.copy = null
       else if (update.type === 'snapshot') this.copy = new Map(update.values)
-      else if (update.values.has(update.key)) this.copy?.set(update.key, update.values.get(update.key))
-      else this.copy?.delete(update.key)
+      else for (const key of update.keys) this.#copyKey(key, update.values)
       if (this.copy) this.onUpdate?.(this.copy)
       await this.stall
     }
+  }
+
+  #copyKey(key: string, values: ReadonlyMap<string, unknown>): void {
+    if (values.has(key)) this.copy?.set(key, values.get(key))
+    else this.copy?.delete(key)
   }
 
   async catchUp(): Promise<void> {
@@ -223,6 +227,19 @@ describe('the feed example', function () {
     })
     await reader.catchUp()
     assert.deepEqual(reader.types, ['snapshot', 'snapshot', 'snapshot'])
+  })
+
+  it('gives a slow subscriber the current value, instead of each old one', async () => {
+    await using scene = await new Scene().start()
+    await using slow = new Follower(scene, 'wind')
+    await slow.catchUp()
+    slow.onUpdate = () => {
+      slow.stall = setTimeout(100)
+    }
+    for (let price = 0; price < 900; price++) scene.set('wind', 'price', price)
+    await slow.catchUp()
+    assert.ok(slow.types.length < 100, `${slow.types.length} updates`)
+    assert.equal(slow.types.lastIndexOf('snapshot'), 0)
   })
 
   it('recovers a subscriber that has stalled until its queue was full', async () => {

@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { existsSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { Client } from '../../examples/jupyter/client.ts'
-import { decode, encode } from '../../examples/jupyter/messages.ts'
+import { decode, encode, type Signing } from '../../examples/jupyter/messages.ts'
 import { describeWith } from '../helpers/describe-with.ts'
 import { freePort } from '../helpers/port.ts'
 import { endPrograms, newFolder, type Program, start } from './program.ts'
@@ -16,6 +16,22 @@ const hasKernel = spawnSync(PYTHON, ['-c', 'import ipykernel']).status === 0
 async function assertExits(program: Program, code: number): Promise<void> {
   assert.deepEqual(await program.ended, [code, null], program.stderr)
   assert.doesNotMatch(program.stderr, /czmq|node:/i)
+}
+
+async function writeConnection(signing: Signing) {
+  const connection = {
+    ...signing,
+    transport: 'tcp',
+    ip: '127.0.0.1',
+    shell_port: await freePort('tcp'),
+    iopub_port: await freePort('tcp'),
+    stdin_port: await freePort('tcp'),
+    control_port: await freePort('tcp'),
+    hb_port: await freePort('tcp'),
+  }
+  const file = join(newFolder(), 'connection.json')
+  writeFileSync(file, JSON.stringify(connection))
+  return { connection, file }
 }
 
 describeWith('python3-ipykernel', hasKernel, 'the Jupyter example', function () {
@@ -60,6 +76,14 @@ describeWith('python3-ipykernel', hasKernel, 'the Jupyter example', function () 
     assert.deepEqual(client.lines, [exited, exited, 'False', exited, exited])
   })
 
+  it('names the types of data that has no text', async () => {
+    const client = start('jupyter/main', PYTHON)
+    client.say('display({"text/html": "<b>bold</b>"}, raw=True)')
+    client.finish()
+    await assertExits(client, 0)
+    assert.deepEqual(client.lines, ['<text/html>'])
+  })
+
   it('notices a frozen kernel', async () => {
     const client = start('jupyter/main', PYTHON)
     for (const line of ['import os, signal; os.kill(os.getpid(), signal.SIGSTOP)', '%restart', '6 * 7'])
@@ -85,16 +109,7 @@ describeWith('python3-ipykernel', hasKernel, 'the Jupyter example', function () 
   })
 
   it('does not queue a request for a kernel that starts later, over TCP', async () => {
-    const connection = {
-      ...{ transport: 'tcp', ip: '127.0.0.1', key: crypto.randomUUID() },
-      shell_port: await freePort('tcp'),
-      iopub_port: await freePort('tcp'),
-      stdin_port: await freePort('tcp'),
-      control_port: await freePort('tcp'),
-      hb_port: await freePort('tcp'),
-    }
-    const file = join(newFolder(), 'connection.json')
-    writeFileSync(file, JSON.stringify(connection))
+    const { connection, file } = await writeConnection({ key: crypto.randomUUID() })
     const client = new Client(connection)
     const signal = AbortSignal.timeout(120_000)
     const execute = (code: string) =>
@@ -110,10 +125,29 @@ describeWith('python3-ipykernel', hasKernel, 'the Jupyter example', function () 
     assert.equal(messages.find(({ type }) => type === 'error')?.content.ename, 'NameError')
   })
 
+  for (const signing of [{ key: '' }, { key: 'key', signature_scheme: 'hmac-sha512' }])
+    it(`is understood by a kernel with ${JSON.stringify(signing)}`, async () => {
+      const { connection, file } = await writeConnection(signing)
+      await using stack = new AsyncDisposableStack()
+      const kernel = spawn(PYTHON, ['-m', 'ipykernel_launcher', '-f', file], { stdio: 'ignore' })
+      stack.defer(async () => void (kernel.kill('SIGKILL') && (await once(kernel, 'exit'))))
+      const client = stack.adopt(new Client(connection), (each) => each.close())
+      const signal = AbortSignal.timeout(120_000)
+      await client.waitUntilReady(signal)
+      const messages = await Array.fromAsync(
+        client.request('execute_request', { code: '6 * 7', silent: false }, signal),
+      )
+      assert.deepEqual(messages.find(({ type }) => type === 'execute_result')?.content.data, {
+        'text/plain': '42',
+      })
+    })
+
   it('rejects a message with another key or changed content', () => {
-    const frames = encode('key', { msg_type: 'stream' }, { text: 'é' }).map((each) => Buffer.from(each))
-    assert.deepEqual(decode('key', frames).content, { text: 'é' })
-    assert.throws(() => decode('other', frames), /wrong signature/)
-    assert.throws(() => decode('key', frames.with(-1, Buffer.from('{}'))), /wrong signature/)
+    const frames = encode({ key: 'key' }, { msg_type: 'stream' }, { text: 'é' }).map((each) =>
+      Buffer.from(each),
+    )
+    assert.deepEqual(decode({ key: 'key' }, frames).content, { text: 'é' })
+    assert.throws(() => decode({ key: 'other' }, frames), /wrong signature/)
+    assert.throws(() => decode({ key: 'key' }, frames.with(-1, Buffer.from('{}'))), /wrong signature/)
   })
 })

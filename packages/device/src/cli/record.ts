@@ -44,7 +44,13 @@ export async function record(file: string, flags: DeviceFlags & AnswerFlags): Pr
 async function runLines(device: Device, answers: Answers): Promise<void> {
   const { stdin: input, stderr: output } = process
   const isTyped = input.isTTY === true
-  const lines = createInterface({ input, output, terminal: isTyped, prompt: `${device.name}> ` })
+  const lines = createInterface({
+    input,
+    output,
+    crlfDelay: Infinity,
+    terminal: isTyped,
+    prompt: `${device.name}> `,
+  })
   // In raw mode, Ctrl-C arrives as a key instead of a signal
   lines.on('SIGINT', () => interruptBy('SIGINT'))
   interruption.addEventListener('abort', () => lines.close())

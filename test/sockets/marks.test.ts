@@ -1,7 +1,7 @@
 // The sender's side of a pipeline's end: which calls mark it, and how a failure travels upstream.
 
 import assert from 'node:assert/strict'
-import { Readable } from 'node:stream'
+import { PassThrough, Readable } from 'node:stream'
 import { finished, pipeline } from 'node:stream/promises'
 import { Pull, Push, toWritable, writableStream } from '../../src/index.ts'
 import { absentPeer } from '../helpers/absent.ts'
@@ -31,6 +31,10 @@ const UNFINISHED: Record<string, (push: Push) => Promise<unknown>> = {
     for (const task of TASKS) stream.write(task)
     return finished(stream)
   },
+}
+
+async function sendAll(input: AsyncIterable<string>, push: Push): Promise<void> {
+  await push.sendMany(input)
 }
 
 async function* generateTask(failure?: Error): AsyncGenerator<string> {
@@ -75,6 +79,27 @@ describePatched('the mark of a Push', () => {
       const receiving = assert.rejects(Array.fromAsync(pull), RESET)
       await Promise.all([assert.rejects(start(push), { code: 'EBADF' }), push.end(), receiving])
     })
+
+  for (const [name, write] of Object.entries({ ...WRITERS, sendMany: sendAll }))
+    it(`is not sent while ${name} waits for its source`, async () => {
+      const [pull, push] = [open(new Pull({ senders: 1 })), open(new Push())]
+      await join(pull, push)
+      const source = new PassThrough({ objectMode: true })
+      const writing = assert.rejects(write(source, push))
+      source.write('first')
+      await pull.receive()
+      await push.end()
+      source.end('second')
+      await Promise.all([writing, assert.rejects(Array.fromAsync(pull), RESET)])
+    })
+
+  it('is sent if the program ends both a stream with autoClose and its socket', async () => {
+    const [pull, push] = [open(new Pull({ senders: 1 })), open(new Push())]
+    await join(pull, push)
+    const stream = toWritable(push, { autoClose: true }).end('task')
+    await Promise.all([push.end(), finished(stream)])
+    assert.deepEqual((await Array.fromAsync(pull)).map(String), ['task'])
+  })
 
   it('is sent if only the last message of a sendMany or a stream waits', async () => {
     const [pull, push] = [open(new Pull({ senders: 1 })), open(new Push())]

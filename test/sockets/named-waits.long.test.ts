@@ -63,6 +63,26 @@ if (isLinux)
           await lonely.send('task')`)
         assert.match(line, /CZMQ_ABSENT_PEER.*Dealer\.send is waiting, but no peer is connected/)
       },
+      'in waitForPeers names the address and the peers so far': async () => {
+        using pull = new Pull()
+        const address = await pull.bind('tcp://127.0.0.1:*')
+        const line = await readFirstLine(`const [limited, push] = [new Dealer(), new Push()]
+          void limited.waitForPeers(1, { timeout: 170_000 })
+          push.connect('${address}')
+          await push.waitForPeers(2)`)
+        assert.ok(
+          line.includes(`[CZMQ_ABSENT_PEER] CzmqWarning: Push (connecting to ${address}) has 1 of 2 peers`),
+          line,
+        )
+      },
+      'at exit is named although the program listens to events': async () => {
+        const line = await readFirstLine(`const push = new Push()
+          push.events.on('disconnect', () => {})
+          push.connect('${absentPeer()}')
+          await push.send('task')
+          push.close()`)
+        assert.match(line, /^czmq: waiting for queued messages/)
+      },
       'in a stream is announced, too': async () => {
         const line = await readFirstLine("toWritable(new Push()).write('task')")
         assert.match(line, /CZMQ_ABSENT_PEER.*Push\.send is waiting/)

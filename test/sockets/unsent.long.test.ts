@@ -1,12 +1,14 @@
 import { Dealer } from '../../src/index.ts'
 import { describePatched } from '../helpers/patched.ts'
 import { itConcurrently } from '../helpers/together.ts'
-import { delivers, ends } from './unsent.ts'
+import { delivers, ends, stopsBatch } from './unsent.ts'
 
 const CONNECTED = 'const push = new Push(); push.connect(address);'
 const WITHOUT_PEER = "const push = new Push(); await push.bind('tcp://127.0.0.1:*');"
 const SEND_ALL = 'for (const line of lines) void push.send(line);'
 const EXIT = 'ready(); process.exit(0)'
+const SEND_IDLE_SOURCE =
+  "void push.sendMany((async function* () { yield 'line'; await new Promise(() => {}) })()).catch(() => {});"
 const TURN = 'await new Promise((resolve) => setTimeout(resolve, 10));'
 
 describePatched('exit, with messages that JavaScript still holds,', function () {
@@ -22,6 +24,26 @@ describePatched('exit, with messages that JavaScript still holds,', function () 
     ),
     "delivers the rest of sendMany's array": delivers(`${CONNECTED} void push.sendMany(lines); ${EXIT}`),
     'delivers the sends for which end waits': delivers(`${CONNECTED} ${SEND_ALL} void push.end(); ${EXIT}`),
+    'delivers the sends that a close has found waiting': delivers(
+      `async function main() { using push = new Push(); push.connect(address); ${SEND_ALL} }
+      main().then(() => { ${EXIT} })`,
+    ),
+    'delivers the one send of a producer that is closed by a signal': delivers(
+      `${CONNECTED} for (const line of lines.slice(0, -1)) void push.send(line)
+      process.once('SIGTERM', () => { push.close(); ${EXIT} })
+      process.kill(process.pid, 'SIGTERM')
+      await push.send(lines.at(-1))`,
+    ),
+
+    "stops sendMany's array at Ctrl-C": stopsBatch(
+      130,
+      "process.on('SIGINT', () => process.exit(130)); process.kill(process.pid, 'SIGINT')",
+    ),
+    'stops it at a signal whose listener exits with 0, and fails': stopsBatch(
+      1,
+      "process.on('SIGTERM', () => process.exit(0)); process.kill(process.pid, 'SIGTERM')",
+    ),
+    'stops it at a crash': stopsBatch(1, "throw new Error('wrong batch')"),
 
     'fails a Push without a peer': ends('fails', `${WITHOUT_PEER} ${SEND_ALL} ${EXIT}`),
     'only reports those of a Dealer': ends(
@@ -57,10 +79,22 @@ describePatched('exit, with messages that JavaScript still holds,', function () 
       'fails',
       `${CONNECTED} void push.sendMany((async function* () { yield* lines })()); ${EXIT}`,
     ),
-    'is silent for an async iterable that has nothing more': ends(
+    'fails for an async iterable that has not finished': ends(
+      'fails',
+      `${CONNECTED} ${SEND_IDLE_SOURCE} ${TURN} ${TURN} ${EXIT}`,
+    ),
+    'is silent if nothing is left that could feed that iterable': ends(
       'is silent',
-      `${CONNECTED} void push.sendMany((async function* () { yield 'line'; await new Promise(() => {}) })())
-      ${TURN} ${TURN} ${EXIT}`,
+      `${CONNECTED} ${SEND_IDLE_SOURCE}`,
+    ),
+    'is silent if the program has aborted that call': ends(
+      'is silent',
+      `${CONNECTED} const signal = AbortSignal.timeout(10); setInterval(() => {}, 1000)
+      await push.sendMany(new ReadableStream(), { signal }).catch(() => {}); ${EXIT}`,
+    ),
+    'is silent for an unfinished stream with autoClose': ends(
+      'is silent',
+      `${CONNECTED} toWritable(push, { autoClose: true }).write('line'); ${EXIT}`,
     ),
     "fails for a Node stream's buffer": ends(
       'fails',

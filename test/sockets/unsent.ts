@@ -6,6 +6,7 @@ import { type Outcome, runCode } from '../helpers/child.ts'
 import { freePort } from '../helpers/port.ts'
 
 const COUNT = 2500
+const LONG_BATCH = 1_000_000
 const UNSENT_LINE = /^czmq: queued messages were discarded, because their socket was closed before[^\n]*\n$/
 
 /** The program has `address`, and `lines`: more messages than the default high-water mark. */
@@ -45,5 +46,25 @@ export function ends(expected: 'fails' | 'reports' | 'is silent', code: string):
     const { code: exitCode, stderr } = await run(await receiver.bind('tcp://127.0.0.1:*'), code)
     assert.equal(exitCode, expected === 'fails' ? 1 : 0, stderr)
     assert.match(stderr.replaceAll(/^czmq: waiting.*\n/gm, ''), expected === 'is silent' ? /^$/ : UNSENT_LINE)
+  }
+}
+
+/** A test whose program runs `stop` early in a long `sendMany`. Its receiver must get only the queued messages. */
+export function stopsBatch(expectedCode: number, stop: string): () => Promise<void> {
+  return async () => {
+    using receiver = new Pull({ senders: 1 })
+    const code = `const push = new Push(); push.connect(address); await push.waitForPeers(1)
+      void push.sendMany(Array(${LONG_BATCH}).fill('task'))
+      ${stop}`
+    let received = 0
+    const receiving = receiver.consume((messages) => {
+      received += messages.length
+    })
+    const [outcome] = await Promise.all([
+      run(await receiver.bind('tcp://127.0.0.1:*'), code),
+      assert.rejects(receiving, { code: 'ECONNRESET' }),
+    ])
+    assert.equal(outcome.code, expectedCode, outcome.stderr)
+    assert.ok(received > 0 && received < LONG_BATCH / 2, `${received} tasks have arrived`)
   }
 }

@@ -1,13 +1,17 @@
 import { isExiting } from '../../raw/closing/exit-wait.ts'
-import { LINGER } from '../../raw/generated/constants.ts'
+import { CHANNEL, LINGER, PAIR, PUSH, SCATTER } from '../../raw/generated/constants.ts'
 import { liftMark } from '../../raw/io/delivery.ts'
 import { readInteger } from '../../raw/io/socket-option-access.ts'
+import { typeOf } from '../../raw/io/socket-state.ts'
 import type { Core } from './core.ts'
 import { channels } from './diagnostics.ts'
 import type { Frame, MessageLike } from './frames.ts'
 import type { MessageWriter } from './message-writer.ts'
 import { type Backlog, countUnsent, type Pass, type Unsent } from './unsent.ts'
 import { closedWhileWaitingError, type Waiter } from './waiting.ts'
+
+/** These types expect no reply, so nothing else would reveal a lost message. */
+const ONE_WAY_TYPES: readonly number[] = [PUSH, PAIR, SCATTER, CHANNEL]
 
 /** A `send` that waits for room. */
 export interface PendingSend {
@@ -20,7 +24,7 @@ type Prepare = (message: MessageLike | MessageLike[]) => Frame[]
 
 /** Passes a closing socket its last messages. Once libzmq has refused one, no later one is tried, to keep the order. */
 export class LastMessages {
-  /** The queues in front of `send`. Each stays here only while it has messages, because it keeps the socket alive. */
+  /** The queues in front of `send`. One that refers to the socket keeps it alive, and so stays only while it has messages. */
   readonly backlogs: Set<Backlog> = new Set()
   readonly #core: Core
   readonly #writer: MessageWriter
@@ -36,7 +40,7 @@ export class LastMessages {
     this.#prepare = prepare
   }
 
-  /** Whether a `sendMany` or a stream has messages that have not reached `send` yet. */
+  /** Whether a `sendMany` or a stream is still feeding the socket. */
   get hasBacklog(): boolean {
     return this.backlogs.values().some((backlog) => backlog(null) !== 'nothing')
   }
@@ -55,10 +59,7 @@ export class LastMessages {
     if (readInteger(pointer, LINGER) !== 0 || (isBorrowed && isExiting())) liftMark(pointer)
   }
 
-  /**
-   * Passes libzmq the waiting sends that it accepts at once, and rejects the others. At exit, the program could not see
-   * a rejection, so libzmq gets them all. The backlogs follow.
-   */
+  /** Passes libzmq the waiting sends that it accepts, and rejects the others. The backlogs follow. */
   end(pending: readonly PendingSend[]): void {
     countUnsent(this.#core.pointer, () => {
       const unsent = [this.#endPending(pending)]
@@ -69,7 +70,7 @@ export class LastMessages {
   }
 
   #endPending(pending: readonly PendingSend[]): Unsent {
-    if (pending.length > 0 && isExiting()) this.makeRoom()
+    if (pending.length > 0 && this.#mustTakeAll()) this.makeRoom()
     let unsent: Unsent = 'nothing'
     for (const { frames, waiter } of pending) {
       if (!this.#dropsWaitingCalls && this.#write(() => frames)) waiter.resolve()
@@ -79,6 +80,15 @@ export class LastMessages {
       }
     }
     return unsent
+  }
+
+  /** Whether libzmq must take every waiting send, because the socket promises delivery, or exit hides a rejection. */
+  #mustTakeAll(): boolean {
+    if (isExiting()) return true
+    const { pointer, isBorrowed } = this.#core
+    // A borrowed handle stays open, and keeps its high-water mark
+    if (isBorrowed || this.#dropsWaitingCalls) return false
+    return readInteger(pointer, LINGER) === -1 && ONE_WAY_TYPES.includes(typeOf(pointer))
   }
 
   readonly #pass: Pass = (message) => {

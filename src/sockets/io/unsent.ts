@@ -18,7 +18,7 @@ export type Pass = (message: MessageLike | MessageLike[]) => boolean
 
 /**
  * Messages that have not reached `send` yet. It is called when the socket closes, and passes those that it may.
- * With null, it only says what it holds.
+ * With null, `end` asks whether it may still have a message, now or later.
  */
 export type Backlog = (pass: Pass | null) => Unsent
 

@@ -187,7 +187,7 @@ export class EndsRun {
   }
 }
 
-async function read(pull: Pull, way: ReceiverPlan['way'], take: (json: string) => void): Promise<void> {
+export async function read(pull: Pull, way: ReceiverPlan['way'], take: (json: string) => void): Promise<void> {
   const takeAll = (batch: Buffer[][]): void => batch.forEach((each) => void take(String(each)))
   if (way === 'consume') await pull.consume(takeAll)
   if (way === 'json') for await (const { value } of pull.json()) take(JSON.stringify(value))
@@ -197,14 +197,14 @@ async function read(pull: Pull, way: ReceiverPlan['way'], take: (json: string) =
   if (way === 'poll') for await (const _ of poll([pull])) take(String(pull.tryReceive()))
 }
 
-async function createAddress(transport: EndsPlan['transport']): Promise<string> {
+export async function createAddress(transport: EndsPlan['transport']): Promise<string> {
   if (transport === 'inproc') return `inproc://${randomUUID()}`
   if (transport !== 'ipc') return `${transport}://127.0.0.1:${await freePort('tcp')}`
   folder ??= temporaryFolder()
   return `ipc://${join(folder, randomUUID().slice(0, 8))}`
 }
 
-function settle(work: Promise<void>): Promise<string> {
+export function settle(work: Promise<void>): Promise<string> {
   const outcome = work.then(
     () => 'ended',
     (error) => String(error.code ?? error),

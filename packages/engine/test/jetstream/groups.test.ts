@@ -3,8 +3,8 @@
 import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { jetstreamManager } from '@nats-io/jetstream'
-import { connect } from '@nats-io/transport-node'
+import { setTimeout as delay } from 'node:timers/promises'
+import { connect, type NatsConnection } from '@nats-io/transport-node'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { Engines, python } from '../../src/index.ts'
@@ -32,6 +32,8 @@ describeNats('groups of short tasks', function (nats) {
   let engines: Engines
   let place: QueueOptions
   let queue: JetStreamQueue
+  let client: NatsConnection
+  let subjects: string[]
   before(async () => {
     engines = await Engines.start({ count: 1 })
   })
@@ -39,14 +41,19 @@ describeNats('groups of short tasks', function (nats) {
   beforeEach(async () => {
     place = nats().createQueueOptions()
     queue = await JetStreamQueue.open(place)
+    client = await connect({ servers: nats().address, timeout: 60_000 })
+    subjects = []
+    client.subscribe(`czmq.${place.name}.task.>`, {
+      callback: (_, { subject }) => void subjects.push(subject),
+    })
+    await client.flush()
   })
-  afterEach(() => queue.close())
+  afterEach(() => Promise.all([queue.close(), client.close()]))
 
-  async function countGroups(): Promise<number> {
-    await using client = await connect({ servers: nats().address, timeout: 60_000 })
-    const { streams } = await jetstreamManager(client, { timeout: 60_000 })
-    const { state } = await streams.info(`czmq-${place.name}-results`, { subjects_filter: '>' })
-    return Object.keys(state.subjects ?? {}).filter((subject) => /\.-\d+$/.test(subject)).length
+  /** Resolves to whether any group has been submitted. */
+  async function hasGroups(): Promise<boolean> {
+    await client.flush()
+    return subjects.some((subject) => /\.-\d+$/.test(subject))
   }
 
   for (const language of ['node', 'python'] as const)
@@ -77,6 +84,19 @@ describeNats('groups of short tasks', function (nats) {
     deepEqual((await map.findTasks()).singles, [])
   })
 
+  it('stop soon after a cancel that has found no task', async () => {
+    void queue.serve(engines)
+    await using map = await FedMap.start({ mode, queue, place, log: log() })
+    await queue.cancel('a')
+    // The map asks for a cancellation if a second has passed since it last did
+    await delay(1100)
+    for (const _ of range(10)) {
+      map.feed(GROUP)
+      await map.read()
+    }
+    equal(map.describeFailures()[10 * GROUP - 1], 'ERR_CZMQ_NO_RESULT')
+  })
+
   it('keep the order of results before an error that ends the loop', async () => {
     void queue.serve(engines)
     const items: Item[] = range(5000).map((n) => (n === 2500 ? { n, does: 'throws' } : { n }))
@@ -86,7 +106,7 @@ describeNats('groups of short tasks', function (nats) {
         equal((value as Item).n, count++)
     }, /item 2500/)
     equal(count, 2500)
-    ok((await countGroups()) > 0)
+    ok(await hasGroups())
   })
 
   it('carry arrays and marked values, and count each item in the statistics', async () => {
@@ -100,7 +120,7 @@ describeNats('groups of short tasks', function (nats) {
     ])
     deepEqual(await queue.starmap((...all: unknown[]) => all, items, { id: 'a' }).toArray(), items)
     deepEqual(await queue.results('a').toArray(), items)
-    ok((await countGroups()) > 0)
+    ok(await hasGroups())
     deepEqual(
       [...own].map(({ statistics }) => statistics.done),
       [items.length],
@@ -111,8 +131,8 @@ describeNats('groups of short tasks', function (nats) {
 
   it('do not form with too few retries', async () => {
     void queue.serve(engines)
-    await queue.map((item: number) => item, range(400), { id: 'a', retries: 1 }).toArray()
-    equal(await countGroups(), 0)
+    await queue.map((item: number) => item, range(1200), { id: 'a', retries: 1 }).toArray()
+    equal(await hasGroups(), false)
   })
 
   it('are not run by engines with maxTasks', async () => {

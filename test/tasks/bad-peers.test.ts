@@ -3,7 +3,7 @@ import { Dispatcher, TaskWorker } from '../../src/index.ts'
 import { Forwarder } from '../helpers/forwarder.ts'
 import { describePatched } from '../helpers/patched.ts'
 import { collectWarnings } from '../helpers/warnings.ts'
-import { Bed, echo, RawWorker, range } from './bed.ts'
+import { Bed, echo, failureOf, RawWorker, range } from './bed.ts'
 
 /** Invalid replies to a batch of one task, and the problem that each refusal names. */
 const INVALID_REPLIES: [text: string, problem: RegExp][] = [
@@ -53,6 +53,68 @@ describePatched('a Dispatcher with bad peers', () => {
       )
     })
     assert.match(String(warning), /refused the worker at 127\.0\.0\.1, .* version 2/)
+  })
+
+  it('fails only the task whose result has an integer that would be rounded', async () => {
+    await using bed = new Bed<string, unknown>()
+    const raw = bed.connectRaw()
+    const results = [
+      '1',
+      '{"ids":[2,-1800000000123456789]}',
+      '"a 1800000000123456789"',
+      '1800000000000000000',
+    ]
+    const outcomes = Array.fromAsync(bed.tasks.map(results).settled())
+    await raw.join()
+    for (const _ of results) {
+      const { id, tasks } = await raw.receive()
+      await raw.socket.send(`{"id":"${id}","results":[${tasks}]}`)
+    }
+    const [small, long, text, round] = (await outcomes).map((each) =>
+      'value' in each ? each.value : each.reason,
+    )
+    assert.deepEqual([small, text, round], [1, 'a 1800000000123456789', 1.8e18])
+    assert.match(String(long), /Task 1 failed .* integer -1800000000123456789, .* Send it as a string$/)
+  })
+
+  it("keeps the digits of an error's fields, and ignores details of another type", async () => {
+    await using bed = new Bed()
+    const raw = bed.connectRaw()
+    const failure = failureOf(bed.tasks.run(1))
+    await raw.join({ name: 7, process: [] })
+    const { id } = await raw.receive()
+    const fields = '{"id":1800000000123456789,"toString":1,"__proto__":{"polluted":true}}'
+    await raw.socket.send(
+      `{"id":"${id}","results":[],"error":{"fields":${fields},"cause":1,"errors":[null]}}`,
+    )
+    const { cause, peer } = await failure
+    assert.deepEqual({ ...cause }, { name: 'Error', id: '1800000000123456789', errors: [] })
+    assert.deepEqual(
+      [String(cause), cause.polluted, cause.cause, peer.name],
+      ['Error', undefined, undefined, null],
+    )
+  })
+
+  it("cuts a worker's long name, and escapes its control characters in messages", async () => {
+    await using bed = new Bed()
+    const raw = bed.connectRaw()
+    const failure = failureOf(bed.tasks.run(1))
+    const name = 'a\n\u001b[2J%s'.padEnd(200, 'x')
+    await raw.join({ name: name + 'y'.repeat(10_000) })
+    await raw.socket.sendJson({ id: (await raw.receive()).id, results: [], error: { message: 'no' } })
+    const { message, peer } = await failure
+    assert.equal(peer.name, name)
+    assert.match(message, /^The task failed in the worker a\\n\\u001b\[2J%sx+ at 127\.0\.0\.1: no$/)
+  })
+
+  it('sends an empty order before a long text, which resets the timer for heartbeats', async () => {
+    await using bed = new Bed()
+    const raw = bed.connectRaw()
+    const result = bed.tasks.run('x'.repeat(300_000))
+    await raw.join()
+    assert.deepEqual(await raw.receive(), { id: null, tasks: [] })
+    await raw.socket.sendJson({ id: (await raw.receive()).id, results: [1] })
+    assert.equal(await result, 1)
   })
 
   it('gives strays no task, and does not warn of them', async () => {

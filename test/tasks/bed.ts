@@ -1,9 +1,32 @@
 // Dispatchers, workers and hand-written peers for tests in one process.
 
-import { Dealer, Dispatcher, type ServeOptions, type TaskHandler, TaskWorker } from '../../src/index.ts'
+import assert from 'node:assert/strict'
+import {
+  Dealer,
+  Dispatcher,
+  type ServeOptions,
+  type TaskHandler,
+  type TaskPeer,
+  TaskWorker,
+} from '../../src/index.ts'
 
 export const echo = <Value>(value: Value): Value => value
 export const range = (count: number): number[] => Array.from({ length: count }, (_, index) => index)
+
+/** The error of a task, or one of its causes. */
+export interface Failure extends Error {
+  readonly cause: Failure
+  readonly peer: TaskPeer
+  readonly [field: string]: unknown
+}
+
+/** Resolves to the error of a call that must fail. */
+export function failureOf(call: Promise<unknown>): Promise<Failure> {
+  return call.then(
+    () => assert.fail('the call has succeeded'),
+    (error: Failure) => error,
+  )
+}
 
 /** A message to a worker, as JSON. */
 export interface RawOrder {

@@ -108,6 +108,7 @@ async function runSeed(random: Random, isGentle: boolean): Promise<void> {
   const createSettings = () => ({
     ...shared,
     concurrency: ofWorkers.pick(1, 2, 16),
+    sockets: ofWorkers.pick(1, 1, 3),
     isAsync: ofWorkers.chance(50),
   })
   await using crew = new Crew(random.pick(1, 2, 3), createSettings)
@@ -122,6 +123,8 @@ async function runSeed(random: Random, isGentle: boolean): Promise<void> {
     }
   }
   const ordered = random.chance(75)
+  // The limit is never reached. It makes each task travel alone, with a timer that a loss must stop
+  const limits = isGentle ? {} : random.pick({}, { retries: 1 }, { retries: 1, timeLimit: 120_000 })
   const disturbing = crew
     .disturb(random, isGentle ? ['SIGTERM'] : ['SIGTERM', 'SIGKILL', 'SIGSTOP'])
     .finally(() => {
@@ -130,7 +133,7 @@ async function runSeed(random: Random, isGentle: boolean): Promise<void> {
 
   const seen = new Set<number>()
   let blamed = 0
-  for await (const outcome of tasks.map(generate(), { ordered }).settled()) {
+  for await (const outcome of tasks.map(generate(), { ...limits, ordered }).settled()) {
     assert.ok(ordered ? outcome.index === seen.size : !seen.has(outcome.index), 'a result is misplaced')
     seen.add(outcome.index)
     if (outcome.index !== POISON && errorOf(outcome)?.code === 'ERR_CZMQ_WORKER_LOST') blamed++

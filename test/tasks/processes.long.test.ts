@@ -3,8 +3,10 @@ import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { Dispatcher, TaskWorker } from '../../src/index.ts'
+import { filesOf } from '../docs/blocks.ts'
 import { program, runCode } from '../helpers/child.ts'
 import { describePatched, isPatched } from '../helpers/patched.ts'
+import { freePort } from '../helpers/port.ts'
 import { describeIf } from '../helpers/skip.ts'
 import { EVENT_LOOPS } from '../helpers/tools.ts'
 import { itOnUnix } from '../helpers/unix.ts'
@@ -118,17 +120,90 @@ describePatched('tasks in processes and threads', () => {
     assert.deepEqual(await exit, [0])
   })
 
+  it('lose their slot 5 s after their signal was aborted, with a warning', async () => {
+    const start = (wait: string) =>
+      runCode(`${PRELUDE}
+        import { setTimeout as sleep } from 'node:timers/promises'
+        const [tasks, worker] = [new Dispatcher(), new TaskWorker()]
+        worker.connect(await tasks.bind('tcp://127.0.0.1:*'))
+        const stop = new AbortController()
+        const serving = worker.serve((task, { signal }) => (task === 'stuck' ? (stop.abort(), ${wait}) : task))
+        await tasks.run('stuck', { signal: stop.signal }).catch(() => {})
+        console.log(await tasks.run('next'))
+        await Promise.all([tasks.end(), serving])`)
+    const [ignoring, heeding] = await Promise.all([
+      start('new Promise(() => {})'),
+      start('sleep(600_000, 0, { signal })'),
+    ])
+    assert.deepEqual([ignoring.code, ignoring.stdout], [0, 'next\n'])
+    assert.match(ignoring.stderr, /CZMQ_IGNORED_SIGNAL.*Pass the signal/)
+    assert.deepEqual(heeding, { code: 0, signal: null, stdout: 'next\n', stderr: '' })
+  })
+
+  it('are not blamed for the crash that another thread of their process causes', async () => {
+    await using bed = new Bed<string, string>()
+    const source = program(`${PRELUDE}
+      const worker = new TaskWorker()
+      worker.connect('${bed.address}')
+      await worker.serve((task) => (task === 'poison' ? (block(200), process.kill(process.pid, 9)) : block(600), task))`)
+    const threads = `import { Worker } from 'node:worker_threads'
+      for (const _ of [1, 2]) new Worker(new URL(${JSON.stringify(`data:text/javascript,${encodeURIComponent(source)}`)}))`
+    const supervise = async (): Promise<void> => {
+      for (let code: number | null = null; code !== 0;) ({ code } = await runCode(threads))
+    }
+    const supervising = supervise()
+
+    await until(() => bed.tasks.status.slots === 2)
+    const outcomes = await Array.fromAsync(bed.tasks.map(['innocent', 'poison']).settled())
+    await until(() => bed.tasks.status.slots === 2)
+    await Promise.all([bed.tasks.end(), supervising])
+    assert.deepEqual(
+      outcomes.map(({ status }) => status),
+      ['fulfilled', 'rejected'],
+    )
+  })
+
+  itOnUnix("answer requests in the guide's service, whose worker outlives it", async () => {
+    const [address, port] = [`tcp://127.0.0.1:${await freePort('tcp')}`, await freePort('tcp')]
+    const source = (filesOf('tasks.md').get('service.js') ?? assert.fail())
+      .replace("'czmq'", "'$src/index.ts'")
+      .replace('8080', String(port))
+      .replace('tcp://127.0.0.1:5557', address)
+    const started = Promise.withResolvers<ChildProcess>()
+    const outcome = runCode(`${source}server.once('listening', () => console.log('ready'))`, {
+      onOutput: (_, child) => started.resolve(child),
+    })
+    using worker = new TaskWorker<number, number>()
+    worker.connect(address)
+    void worker.serve((number) => number ** 2)
+
+    const child = await started.promise
+    try {
+      assert.equal(await (await fetch(`http://127.0.0.1:${port}/7`)).text(), '49')
+    } finally {
+      child.kill('SIGTERM')
+    }
+    assert.deepEqual(await outcome, { code: 0, signal: null, stdout: 'ready\n', stderr: '' })
+    assert.ok(!worker.closed)
+  })
+
   it('leave no memory behind', async () => {
     const { stdout, stderr } = await runCode(
       `${PRELUDE}
       const [tasks, worker] = [new Dispatcher(), new TaskWorker()]
       worker.connect(await tasks.bind('inproc://memory'))
-      const serving = worker.serve((n) => n)
+      const failed = new Set()
+      const serving = worker.serve((n) => {
+        if (n.flaky && !failed.delete(n.flaky) && failed.add(n.flaky)) throw new Error('once')
+        return n
+      })
       const heap = () => (gc(), process.memoryUsage().heapUsed)
       const { signal } = new AbortController()
       let before = 0
-      for await (const n of tasks.map((function* () { for (let n = 0; ; n++) yield n })())) {
+      const numbers = (function* () { for (let n = 0; ; n++) yield n })()
+      for await (const { item: n } of tasks.map(numbers, { retries: 1 }).settled()) {
         if (n % 50 === 0) tasks.run(n, { signal, timeout: 60_000 })
+        if (n % 2000 === 1) tasks.run({ flaky: n }, { retries: 20, timeLimit: 60_000, priority: n % 7 })
         if (n === 50_000) before = heap()
         if (n === 400_000) { console.log(heap() - before); break }
       }

@@ -1,9 +1,16 @@
 // Each seed mixes calls of `run` and `map`, cancellations, workers that join, leave or are closed in mid-task, and
-// new dispatchers. Every call must get its own result. A task may run twice only if a socket was closed.
+// new dispatchers. All workers share this process, and calls have retries, time limits and priorities. Every call must
+// get its own result. A task may run twice only if a socket was closed, or if it has a retry.
 
 import assert from 'node:assert/strict'
 import { setImmediate as nextIteration, setTimeout as sleep } from 'node:timers/promises'
-import { type CzmqError, Dispatcher, type TaskContext, TaskWorker } from '../../src/index.ts'
+import {
+  type CzmqError,
+  Dispatcher,
+  type TaskContext,
+  type TaskOptions,
+  TaskWorker,
+} from '../../src/index.ts'
 import { describePatched } from '../helpers/patched.ts'
 import { Random, SEED } from '../helpers/random.ts'
 import { chooseRounds } from '../helpers/rounds.ts'
@@ -11,11 +18,15 @@ import { chooseRounds } from '../helpers/rounds.ts'
 interface Item {
   readonly number: number
   readonly milliseconds: number
-  readonly fails: boolean
+  /** How each attempt goes wrong, or only the first. */
+  readonly fault: 'throws' | 'throws once' | 'hangs once' | null
+  readonly mayRepeat: boolean
   readonly bytes: Buffer | null
 }
 
 const STEPS = 50
+/** A busy machine can make any attempt exceed this limit, so calls with it have many retries. */
+const LIMITED: TaskOptions = { timeLimit: 200, retries: 20 }
 
 class Script {
   readonly #random: Random
@@ -33,21 +44,35 @@ class Script {
     this.#random = random
   }
 
-  readonly #handle = ({ number, milliseconds, fails, bytes }: Item, { signal }: TaskContext): unknown => {
-    if (this.#started.has(number)) this.repeatedTasks++
+  readonly #handle = (
+    { number, milliseconds, fault, bytes, mayRepeat }: Item,
+    context: TaskContext,
+  ): unknown => {
+    const isFirst = !this.#started.has(number)
+    if (!isFirst && !mayRepeat) this.repeatedTasks++
     this.#started.add(number)
-    if (fails) throw new Error(`no ${number}`)
-    return milliseconds > 0 ? sleep(milliseconds, [number, bytes], { signal }) : [number, bytes]
+    if (fault === 'throws' || (fault === 'throws once' && isFirst)) throw new Error(`no ${number}`)
+    const delay = fault === 'hangs once' && isFirst ? 600_000 : milliseconds
+    return delay > 0 ? sleep(delay, [number, bytes], context) : [number, bytes]
   }
 
-  readonly #createItem = (): Item => {
+  #chooseOptions(): TaskOptions {
+    return this.#random.pick({}, {}, { retries: 1 }, LIMITED)
+  }
+
+  #createItem({ retries, timeLimit }: TaskOptions): Item {
     const random = this.#random
     const number = ++this.#itemCount
     const milliseconds = random.chance(2) ? random.pick(1, 3, 30) : 0
+    const possibleFault = timeLimit
+      ? random.pick('hangs once', 'throws once')
+      : random.pick('throws', retries ? 'throws once' : 'throws')
+    const fault = random.chance(1) ? possibleFault : null
     return {
       number,
       milliseconds,
-      fails: random.chance(1),
+      fault,
+      mayRepeat: timeLimit !== undefined || (retries !== undefined && fault !== null),
       bytes: random.chance(10) ? Buffer.from(`${number}`) : null,
     }
   }
@@ -56,7 +81,7 @@ class Script {
     const error = outcome.status === 'rejected' ? (outcome.reason as CzmqError) : null
     if (error?.code === 'ERR_CZMQ_WORKER_LOST') assert.ok(this.#closedWorkers >= 3)
     else if (error && error.code !== 'ERR_CZMQ_TASK') throw error
-    else if (item?.fails) assert.equal(String(error?.cause), `Error: no ${item.number}`)
+    else if (item?.fault === 'throws') assert.equal(String(error?.cause), `Error: no ${item.number}`)
     else assert.deepEqual('value' in outcome && outcome.value, [item?.number, item?.bytes])
   }
 
@@ -70,24 +95,27 @@ class Script {
   }
 
   run(): void {
-    const item = this.#createItem()
+    const options = { ...this.#chooseOptions(), priority: this.#random.pick(0, 0, -1, 5) }
+    const item = this.#createItem(options)
     this.#call(async (tasks, signal) => {
-      const [outcome] = await Promise.allSettled([tasks.run(item, { signal })])
+      const [outcome] = await Promise.allSettled([tasks.run(item, { ...options, signal })])
       this.#check(item, outcome)
     })
   }
 
   map(): void {
     const random = this.#random
-    const items = Array.from({ length: random.pick(0, 1, 10, 300) }, this.#createItem)
+    const options = this.#chooseOptions()
+    const items = Array.from({ length: random.pick(0, 1, 10, 300) }, () => this.#createItem(options))
     const ordered = random.chance(70)
     const limit = random.chance(25) ? 5 : Number.POSITIVE_INFINITY
     const input = random.chance(50) ? items : yieldSlowly(items)
     this.#call(async (tasks, signal) => {
       const seen = new Set<number>()
-      for await (const outcome of tasks.map(input, { signal, ordered }).settled()) {
+      for await (const outcome of tasks.map(input, { ...options, signal, ordered }).settled()) {
         assert.ok(ordered ? outcome.index === seen.size : !seen.has(outcome.index))
-        this.#check(items[outcome.index], outcome)
+        assert.equal(outcome.item, items[outcome.index])
+        this.#check(outcome.item, outcome)
         if (seen.add(outcome.index).size === limit) return
       }
       assert.equal(seen.size, items.length)

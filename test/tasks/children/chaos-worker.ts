@@ -9,6 +9,8 @@ export interface Settings {
   readonly serverKey: string | null
   readonly heartbeatTimeout: number
   readonly concurrency: number
+  /** The number of `TaskWorker`s in the process. */
+  readonly sockets: number
   readonly isAsync: boolean
   readonly log: string
 }
@@ -20,7 +22,7 @@ export interface Item {
   readonly bytes: Buffer
 }
 
-const { address, serverKey, heartbeatTimeout, concurrency, isAsync, log } = JSON.parse(
+const { address, serverKey, heartbeatTimeout, concurrency, sockets, isAsync, log } = JSON.parse(
   process.argv[2] ?? '',
 ) as Settings
 const file = openSync(log, 'a')
@@ -41,8 +43,13 @@ function handle(item: Item): unknown {
   return finish(item)
 }
 
-const worker = new TaskWorker<Item>({ heartbeatInterval: 100, heartbeatTimeout })
-if (serverKey) curveClient(worker, { serverKey })
-worker.connect(address)
+function serve(): Promise<void> {
+  const worker = new TaskWorker<Item>({ heartbeatInterval: 100, heartbeatTimeout })
+  if (serverKey) curveClient(worker, { serverKey })
+  worker.connect(address)
+  return worker.serve(handle, { concurrency, signal: stop.signal })
+}
+
+const services = Array.from({ length: sockets }, serve)
 console.log('ready')
-await worker.serve(handle, { concurrency, signal: stop.signal })
+await Promise.all(services)

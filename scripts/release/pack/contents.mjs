@@ -15,6 +15,8 @@ const EXPECTED_FILES = {
     /^docs\/guide\/[\w.-]+\.(md|svg)$/,
     /^native\/(binding\.gyp|.+\.[ch])$/,
     /^examples\/README\.md$|^examples\/(?!deploy\/)[\w-]+\/(README\.md|[\w-]+\.(ts|py|c))$/,
+    // The guide tells users to copy this file from the package
+    /^examples\/tasks\/czmq_tasks\.py$/,
     // Users create keys and settings in examples/deploy, so list its files by name, without wildcards
     /^examples\/deploy\/(README\.md|Dockerfile|\.dockerignore|make-keys\.sh|(compose|kustomization)\.yaml)$/,
     /^examples\/deploy\/app\/((names|package)\.json|(squares|stock)\.mjs)$/,

@@ -1,10 +1,12 @@
 import type { Contestant } from './contestant.ts'
 import { bullMq, piscina } from './pools.ts'
-import { dispatcher, pushPull, requestReply } from './sockets.ts'
+import { dispatcher, limitedMap, limitedRuns, pushPull, requestReply } from './sockets.ts'
 
 /** The contestants, by the titles of their rows. */
 export const CONTESTANTS = {
   Dispatcher: dispatcher,
+  'Dispatcher, with timeLimit': limitedMap,
+  'Dispatcher, run with timeout': limitedRuns,
   'czmq PUSH/PULL': pushPull('czmq'),
   'czmq PUSH/PULL, batches of 1,000': pushPull('czmq', 1000),
   'czmq REQ/REP': requestReply,

@@ -18,6 +18,7 @@ const TURN_MS = 400
 const LONG_WARM_UP = 6000
 const JOB_TASKS = 100_000
 const PUSH_PULL = ['czmq PUSH/PULL', 'zeromq.js PUSH/PULL'] as const
+const UNBATCHED = ['Dispatcher, with timeLimit', 'Dispatcher, run with timeout'] as const
 const POOLS = ['piscina', 'BullMQ'] as const
 
 /** One load, and the columns that show its results. */
@@ -79,9 +80,13 @@ async function measureUneven(names: ContestantName[]): Promise<Results> {
 const MEASUREMENTS: Record<string, Measurement> = {
   tiny: {
     measure: () =>
-      measureRates('tiny', ['Dispatcher', ...PUSH_PULL, 'czmq PUSH/PULL, batches of 1,000', ...POOLS], {
-        warmUp: 5000,
-      }),
+      measureRates(
+        'tiny',
+        ['Dispatcher', ...UNBATCHED, ...PUSH_PULL, 'czmq PUSH/PULL, batches of 1,000', ...POOLS],
+        {
+          warmUp: 5000,
+        },
+      ),
     columns: { rate: 'tiny, per second', cpu: 'tiny, µs of CPU' },
     yardstick: ['cpu', 'zeromq.js PUSH/PULL'],
   },

@@ -1,36 +1,67 @@
 // The contestants that use ZeroMQ, over TCP. The plain sockets neither order nor repeat anything.
 
+import type { Dispatcher } from 'czmq'
 import type { Contestant, Result } from './contestant.ts'
 import { LARGE_BYTES, type Task, work } from './loads.ts'
 
 const ANY_PORT = 'tcp://127.0.0.1:*'
 const LARGE_HIGH_WATER_MARK = 8
+/** A limit that no task reaches. */
+const LIMIT_MS = 60_000
+const CALLERS = 100
 
 type Library = Pick<typeof import('czmq'), 'Pull' | 'Push'>
 
-export const dispatcher: Contestant = {
-  async open() {
-    const tasks = new (await import('czmq')).Dispatcher<Task, Result>()
-    return {
-      address: await tasks.bind(ANY_PORT),
-      async map(items) {
-        let sum = 0
-        for await (const { n } of tasks.map(items)) sum += n
-        return sum
-      },
-      run: async (task) => (await tasks.run(task)).n,
-    }
-  },
-  async serve({ sockets = 1 }, address) {
-    const { TaskWorker } = await import('czmq')
-    for (let count = 0; count < sockets; count++) {
-      const worker = new TaskWorker<Task, Result>()
-      worker.connect(address)
-      void worker.serve(work)
-      await worker.waitForPeers(1)
-    }
-  },
+type TaskDispatcher = Dispatcher<Task, Result>
+
+/** A `Dispatcher` that runs many tasks with `runAll`, which resolves to the sum of their results. */
+function createDispatcher(runAll: (tasks: TaskDispatcher, items: Task[]) => Promise<number>): Contestant {
+  return {
+    async open() {
+      const tasks = new (await import('czmq')).Dispatcher<Task, Result>()
+      return {
+        address: await tasks.bind(ANY_PORT),
+        map: (items) => runAll(tasks, items),
+        run: async (task) => (await tasks.run(task)).n,
+      }
+    },
+    async serve({ sockets = 1 }, address) {
+      const { TaskWorker } = await import('czmq')
+      for (let count = 0; count < sockets; count++) {
+        const worker = new TaskWorker<Task, Result>()
+        worker.connect(address)
+        void worker.serve(work)
+        await worker.waitForPeers(1)
+      }
+    },
+  }
 }
+
+async function sumResults(results: AsyncIterable<Result>): Promise<number> {
+  let sum = 0
+  for await (const { n } of results) sum += n
+  return sum
+}
+
+/** Calls `run` as the clients of a service do: each awaits its result before its next call. */
+async function runAsCallers(tasks: TaskDispatcher, items: Task[]): Promise<number> {
+  const left = items.values()
+  let sum = 0
+  const call = async (): Promise<void> => {
+    for (const item of left) {
+      const { n } = await tasks.run(item, { timeout: LIMIT_MS })
+      sum += n
+    }
+  }
+  await Promise.all(Array.from({ length: CALLERS }, call))
+  return sum
+}
+
+export const dispatcher: Contestant = createDispatcher((tasks, items) => sumResults(tasks.map(items)))
+export const limitedMap: Contestant = createDispatcher((tasks, items) =>
+  sumResults(tasks.map(items, { timeLimit: LIMIT_MS })),
+)
+export const limitedRuns: Contestant = createDispatcher(runAsCallers)
 
 export const requestReply: Contestant = {
   async open() {

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { findUploadParameter } from '../../src/http/upload.ts'
+import { findUploadParameter, isMeantForBytes, listFreeParameters } from '../../src/http/upload.ts'
 import type { MethodDescription } from '../../src/interface/introspection.ts'
 import { parametersOf } from '../../src/interface/parameters.ts'
 import { Text } from '../components/text.tsx'
@@ -39,16 +39,17 @@ export function CallForm({ callee, name, method }: CallFormProps): VNode {
   })
   const { outcome, start, stop } = useCall()
   const names = method ? parametersOf(method).map((each) => each.name) : []
-  const hiddenArgument = mode === 'File' ? findFixedUploadParameter(method, names) : undefined
+  const hiddenArgument = mode === 'File' ? findFixedUploadParameter(method) : undefined
   const fields = new URLSearchParams(
     [...values].filter(([each, value]) => value !== '' && each !== hiddenArgument),
   )
-  const fileArgument = mode === 'File' ? findUploadParameter(method, names, fields) : undefined
+  const fileArgument = mode === 'File' && method ? findUploadParameter(method, fields)?.name : undefined
   const call: Call = {
     ...callee,
     method: name,
     body: { Fields: fields, JSON: json, File: file }[mode],
     query: mode === 'File' ? fields : new URLSearchParams(),
+    missingArgument: mode === 'JSON' && method ? findMissingArgument(method, json) : undefined,
   }
   const isRefused = outcome?.status?.startsWith('400') && hasSameArguments(outcome.call, call)
   const isRunning = outcome?.phase === 'waiting' || outcome?.phase === 'streaming'
@@ -108,7 +109,7 @@ export function CallForm({ callee, name, method }: CallFormProps): VNode {
         {/* biome-ignore lint/a11y/noLabelWithoutControl: FileInput is a control */}
         <label hidden={mode !== 'File'}>
           <span>
-            <Text>{describeUpload(fileArgument, names)}</Text>
+            <Text>{describeUpload(method, fields)}</Text>
           </span>
           <FileInput file={file} isRequired={mode === 'File'} change={(chosen) => change({ file: chosen })} />
         </label>
@@ -127,18 +128,34 @@ export function CallForm({ callee, name, method }: CallFormProps): VNode {
   )
 }
 
-/** Returns the parameter that gets a file whatever the fields say, if there is one. It needs no field. */
-function findFixedUploadParameter(
-  method: MethodDescription | undefined,
-  names: string[],
-): string | undefined {
-  const name = findUploadParameter(method, names, new Set())
-  return name === findUploadParameter(method, names, new Set(names)) ? name : undefined
+/** Returns the parameter that needs no field, because it is clearly the one for the file. */
+function findFixedUploadParameter(method: MethodDescription | undefined): string | undefined {
+  const parameter = method && findUploadParameter(method, new Set())
+  if (!parameter) return undefined
+  const isOnlyOne = listFreeParameters(method, new Set()).length === 1
+  return isOnlyOne || isMeantForBytes(method, parameter) ? parameter.name : undefined
 }
 
-function describeUpload(fileArgument: string | undefined, names: string[]): string {
-  if (fileArgument === undefined && names.length > 0) return 'No argument is left that can take a file'
-  return `The file's content is sent as ${fileArgument ?? 'the first argument'}`
+function describeUpload(method: MethodDescription | undefined, fields: URLSearchParams): string {
+  if (!method || method.raw || parametersOf(method).length === 0)
+    return "The file's content is sent as the first argument"
+  const parameter = findUploadParameter(method, fields)
+  if (parameter) return `The file's content is sent as ${parameter.name}`
+  return listFreeParameters(method, fields).length === 0
+    ? 'No argument is left that can take a file'
+    : 'Fill in the other arguments, and leave blank the one that should get the file'
+}
+
+/** Returns the first required argument for which a JSON array is too short. */
+function findMissingArgument(method: MethodDescription, json: string): string | undefined {
+  try {
+    const args: unknown = JSON.parse(json)
+    if (!Array.isArray(args) || method.raw) return undefined
+    return parametersOf(method).find(({ optional }, index) => !optional && index >= args.length)?.name
+  } catch {
+    // The gateway explains what is wrong with the JSON
+    return undefined
+  }
 }
 
 function hasSameArguments(one: Call, other: Call): boolean {

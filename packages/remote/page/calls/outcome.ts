@@ -48,7 +48,14 @@ export async function performCall(
 
   const clock = setInterval(() => report({}), CLOCK_INTERVAL_MS)
   try {
-    if (call.body instanceof File && (await hasChanged(call.body, signal)))
+    if (call.missingArgument !== undefined)
+      report({
+        phase: 'failed',
+        failure: createFailure(
+          `The array lacks the required argument '${call.missingArgument}'. Add a value for it.`,
+        ),
+      })
+    else if (call.body instanceof File && (await hasChanged(call.body, signal)))
       report({ phase: 'failed', failure: createFailure(FILE_CHANGED) })
     else await readResponse(await send(call, signal), report)
   } catch (error) {

@@ -17,6 +17,8 @@ export interface Call extends Callee {
   readonly body: URLSearchParams | string | File | null
   /** The other arguments of an upload. */
   readonly query: URLSearchParams
+  /** A required argument that a JSON array leaves out. The service would run the method without it. */
+  readonly missingArgument: string | undefined
 }
 
 /** Like `encodeURIComponent`, but does not throw for a lone surrogate. */

@@ -22,8 +22,14 @@ export function Result({ outcome, method }: { outcome: Outcome; method: string }
     const region = output.current?.parentElement
     if (items !== undefined) region?.scrollTo(0, region.scrollHeight)
   }, [items])
+
+  // In a small window, the result begins below the form
+  const section = useRef<HTMLElement>(null)
+  useLayoutEffect(() => {
+    if (phase !== 'waiting' && phase !== 'stopped') section.current?.scrollIntoView({ block: 'nearest' })
+  }, [outcome.call, phase === 'waiting'])
   return (
-    <section class="card result">
+    <section class="card result" ref={section}>
       <div class="bar">
         <h2>Result</h2>
         <span class={`badge ${look}`} role="status">

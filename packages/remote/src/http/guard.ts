@@ -99,7 +99,7 @@ export class Guard {
     if (origin === undefined || !this.#isListedInCors(origin)) return {}
     return {
       'access-control-allow-origin': origin,
-      'access-control-expose-headers': 'retry-after, x-correlation-id, x-czmq-ignored',
+      'access-control-expose-headers': 'retry-after, x-correlation-id',
       vary: 'origin',
     }
   }

@@ -9,7 +9,7 @@ import { type Parameter, parametersOf } from '../interface/parameters.ts'
 import { isMemberName } from './call.ts'
 import { COMMON_PARAMETERS, COMPONENTS, describeResponses, SchemaComponents } from './openapi-components.ts'
 import { messageOf, PROBE_TIMEOUT_MS } from './probe.ts'
-import { findUploadParameter, isMeantForBytes } from './upload.ts'
+import { findUploadParameter, isDeclaredForBytes, isMeantForBytes } from './upload.ts'
 
 type Paths = Record<string, object>
 
@@ -115,7 +115,7 @@ function describeOperations(
   const argumentsSchema = { ...schema?.arguments, type: 'object', properties, required }
 
   const responses = describeResponses(schema?.result ? schemas.embed(`${id}.result`, schema.result) : null)
-  const upload = findLikelyUpload(method, args)
+  const upload = raw ? undefined : findLikelyUpload(method)
   const content = {
     // A method without declared parameters may still take positional arguments
     'application/json': { schema: (schema && !raw) || args.length > 0 ? argumentsSchema : ANY_ARGUMENTS },
@@ -139,17 +139,17 @@ function describeOperations(
 const ANY_ARGUMENTS: JsonSchema = { type: ['object', 'array'] }
 
 /**
- * Returns the name of the parameter that is likely to receive an upload: one that is meant for bytes, or else
- * the first parameter, if that has no declared type.
+ * Returns the name of the parameter that is likely to receive an upload: one that is declared for bytes, or one
+ * without a schema that is meant for bytes or is the first.
  */
-function findLikelyUpload(method: MethodDescription, args: readonly Parameter[]): string | undefined {
-  if (method.attachments?.incoming) return method.attachments.incoming
-  const names = args.map((each) => each.name)
-  const name = findUploadParameter(method, names, new Set())
-  const parameter = args.find((each) => each.name === name)
-  if (name === undefined || !parameter) return undefined
+function findLikelyUpload(method: MethodDescription): string | undefined {
+  const parameter = findUploadParameter(method, new Set())
+  if (!parameter) return undefined
+  if (isDeclaredForBytes(method, parameter)) return parameter.name
+
   const isUntyped = Object.keys(parameter.type).length === 0
-  return isUntyped && (name === names[0] || isMeantForBytes(method, name)) ? name : undefined
+  const isFirst = parameter.name === parametersOf(method)[0]?.name
+  return isUntyped && (isFirst || isMeantForBytes(method, parameter)) ? parameter.name : undefined
 }
 
 function isNested(schema: unknown): boolean {

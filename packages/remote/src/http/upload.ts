@@ -4,45 +4,41 @@ import type { MethodDescription } from '../interface/introspection.ts'
 import { fieldOf, resolveReferences } from '../interface/json-schema.ts'
 import { type Parameter, parametersOf } from '../interface/parameters.ts'
 
-/**
- * Typical names of a parameter that takes a request's binary body. If only the first parameter of a method
- * has such a name, it receives the body even if a query field has the same name.
- */
-const UPLOAD_NAME = /^(bytes|data|body|buffer|contents?|blob|payload|upload)$/
-/** Typical names of a parameter that identifies a file. If it is blank, it must not get the file instead. */
-const LABEL_NAME = /^(id|path|title)$|[nN]ame$/
+/** The usual names of a parameter that takes a file's content. */
+const BYTES_NAME = /^(bytes|data|body|buffer|contents?|blob|payload|upload|file)$/
 
-/**
- * Returns the method's incoming attachment if it declares one. Otherwise it chooses among the parameters whose
- * schemas allow bytes, and that have no value in the query: required ones first, and of these, one with a typical
- * name. One such as `name` comes last. Returns undefined if no parameter can take the upload.
- *
- * @param names - The method's parameters, in their order.
- */
-export function findUploadParameter(
-  method: MethodDescription | undefined,
-  names: readonly string[],
-  query: { has(name: string): boolean },
-): string | undefined {
-  const declared = names.find((each) => each === method?.attachments?.incoming)
-  if (declared !== undefined) return declared
-
-  const candidates = (method ? parametersOf(method) : []).filter(allowsBytes)
-  const typical = candidates.filter(hasUploadName)
-  const obvious = findOnly(typical) ?? findOnly(candidates)
-  if (obvious !== undefined && obvious === names[0]) return obvious
-
-  const free = candidates.filter(({ name }) => !query.has(name))
-  const likely = free.filter(({ name }) => !LABEL_NAME.test(name))
-  const required = likely.filter(({ optional }) => !optional)
-  const preferred = required.length > 0 ? required : likely
-  return (preferred.find(hasUploadName) ?? preferred[0] ?? free[0])?.name ?? obvious
+/** The names of the arguments that a request has apart from its upload. */
+export interface GivenNames {
+  has(name: string): boolean
 }
 
-/** Whether a method shows that a parameter is for bytes, by its option `attachments` or by the parameter's name. */
-export function isMeantForBytes(method: MethodDescription, name: string): boolean {
-  // `file` is not among the typical names, because beside another parameter it is often the file's name
-  return name === method.attachments?.incoming || name === 'file' || UPLOAD_NAME.test(name)
+/**
+ * Returns the parameter that gets an upload. That is the one that the method's option `attachments` names.
+ * Without that option, it is the first of {@link listFreeParameters} that is meant for bytes, or else the only
+ * required one, or else the only one. Returns undefined if none is left, or if the choice would be a guess.
+ */
+export function findUploadParameter(method: MethodDescription, given: GivenNames): Parameter | undefined {
+  const attachment = parametersOf(method).find(({ name }) => name === method.attachments?.incoming)
+  if (attachment) return attachment
+
+  const free = listFreeParameters(method, given)
+  const required = free.filter(({ optional }) => !optional)
+  return free.find((each) => isMeantForBytes(method, each)) ?? findOnly(required) ?? findOnly(free)
+}
+
+/** Returns the parameters that have no value yet, and no schema that excludes bytes. */
+export function listFreeParameters(method: MethodDescription, given: GivenNames): Parameter[] {
+  return method.raw ? [] : parametersOf(method).filter((each) => allowsBytes(each) && !given.has(each.name))
+}
+
+/** Whether a method declares that a parameter is for bytes, by its option `attachments` or by a schema. */
+export function isDeclaredForBytes(method: MethodDescription, { name, type }: Parameter): boolean {
+  return name === method.attachments?.incoming || isBinary(resolveReferences(type))
+}
+
+/** Whether a parameter is declared for bytes, or has a name such as `data`. */
+export function isMeantForBytes(method: MethodDescription, parameter: Parameter): boolean {
+  return isDeclaredForBytes(method, parameter) || BYTES_NAME.test(parameter.name)
 }
 
 /** Whether a parameter's schema leaves room for bytes. JSON Schema has no type for them, so only scalars do not. */
@@ -51,20 +47,21 @@ export function allowsBytes({ type, rest }: Parameter): boolean {
   return !isScalar(rest ? fieldOf(schema, 'items') : schema)
 }
 
+function isBinary(schema: unknown): boolean {
+  const alternatives = fieldOf(schema, 'anyOf')
+  return Array.isArray(alternatives) ? alternatives.some(isBinary) : fieldOf(schema, 'format') === 'binary'
+}
+
 function isScalar(schema: unknown): boolean {
   const alternatives = fieldOf(schema, 'anyOf')
   if (Array.isArray(alternatives)) return alternatives.every(isScalar)
-  if (fieldOf(schema, 'format') === 'binary') return false
+  if (isBinary(schema)) return false
 
   const type = fieldOf(schema, 'type')
   if (type === undefined) return (fieldOf(schema, 'enum') ?? fieldOf(schema, 'const')) !== undefined
   return [type].flat().every((each) => each !== 'object' && each !== 'array')
 }
 
-function hasUploadName({ name }: Parameter): boolean {
-  return UPLOAD_NAME.test(name)
-}
-
-function findOnly(parameters: readonly Parameter[]): string | undefined {
-  return parameters.length === 1 ? parameters[0]?.name : undefined
+function findOnly(parameters: readonly Parameter[]): Parameter | undefined {
+  return parameters.length === 1 ? parameters[0] : undefined
 }

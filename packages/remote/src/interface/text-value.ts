@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from 'node:util'
+import { parseJsonExactly } from '../../../shared/src/json-integers.ts'
 import { isStringSchema, itemsOf, resolveReferences, typesOf } from './json-schema.ts'
 
 const PASSWORD_NAME = /(pass(word|phrase|wd)|pwd|secret|credentials)$/i
@@ -47,9 +49,19 @@ export function isAmbiguous(text: string): boolean {
   return tryParseJson(text) !== undefined
 }
 
+/** Whether a string is one way to write a value, as `42` is for both the number and the string. */
+export function canMean(text: string, value: unknown): boolean {
+  return text === value || isDeepStrictEqual(tryParseJson(text), value)
+}
+
+/** Parses JSON. An integer that would lose digits may be an id, and becomes a string. */
+export function parseJsonValue(text: string): unknown {
+  return parseJsonExactly(text, (digits) => digits)
+}
+
 function tryParseJson(text: string): unknown {
   try {
-    return JSON.parse(text)
+    return parseJsonValue(text)
   } catch {
     return undefined
   }

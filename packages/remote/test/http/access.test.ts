@@ -93,7 +93,7 @@ describe('the HTTP gateway', () => {
     await start({ cors: ['https://good.example'] })
     const good = await raw({ origin: 'https://good.example' })
     assert.equal(good.headers['access-control-allow-origin'], 'https://good.example')
-    assert.match(String(good.headers['access-control-expose-headers']), /retry-after.*x-czmq-ignored/)
+    assert.match(String(good.headers['access-control-expose-headers']), /retry-after.*x-correlation-id/)
     const asked = await raw(
       { origin: 'https://good.example', 'access-control-request-method': 'POST' },
       'OPTIONS',

@@ -28,6 +28,11 @@ const FILES = {
   attach: (document: Buffer) => record(document),
   price: (symbol: string) => record(symbol),
   flush: () => record(),
+  purge: (force = false) => record(force),
+  avatar: (user: string, image: Buffer | null = null) => record(user, image),
+  portrait: (user: string, image: Buffer | null = null) => record(user, image),
+  sketch: (user: string, image: Buffer | null = null) => record(user, image),
+  crop: (image: Buffer | null = null, square = false) => record(image, square),
   async read(name: string, upload: AsyncIterable<Buffer>) {
     let content = ''
     for await (const chunk of upload) content += chunk
@@ -40,6 +45,8 @@ const METHODS = {
   either: { schema: { args: [z.number().default(1), z.union([z.string(), z.instanceof(Buffer)])] } },
   rename: { schema: { args: [z.string(), z.enum(['a', 'b'])] } },
   attach: { attachments: ['document', null] as const },
+  portrait: { attachments: ['image', null] as const },
+  sketch: { schema: { args: [z.string(), z.instanceof(Buffer).meta({ format: 'binary' }).optional()] } },
 }
 
 const BYTES = 'application/octet-stream'
@@ -106,8 +113,6 @@ describe('an upload through the HTTP gateway', () => {
     it(`in ${way} does not run without a required argument`, async () => {
       for (const path of ['put', 'put?overwrite=true', 'store', 'keep'])
         await assertRefused(path, body, /^400 .* requires argument 'name'; send it .* default value/)
-      await assertRefused('show', body, /^400 .* requires argument 'fileName'/)
-      await assertRefused('compare', body, /^400 .* requires argument 'right'/)
       assert.deepEqual(await post('put?name=a', body), ['<hello>', 'a', false])
     })
 
@@ -117,32 +122,66 @@ describe('an upload through the HTTP gateway', () => {
       await assertRefused('rename?to=a', body, /^400 .* no parameter for the upload/)
     })
 
-    it(`in ${way} prefers a required parameter, and then a typical name`, async () => {
-      assert.deepEqual(await post('shrink', body), ['<hello>', 'plain'])
+    it(`in ${way} goes to a parameter with a name like data, or to the only required one, or to the only one`, async () => {
       assert.deepEqual(await post('label', body), ['unnamed', '<hello>'])
-      assert.deepEqual(await post('store?name=a&data=b', body), ['a', '<hello>'])
-      await assertRefused('compare?left=a&right=b', body, /^400 .* no parameter for the upload/)
+      await assertRefused('shrink', body, /^400 .* requires argument 'image'/)
+      assert.deepEqual(await post('shrink?data=rich', body), ['<hello>', 'rich'])
+      assert.deepEqual(await post('show?fileName=a', body), ['a', '<hello>'])
+      assert.deepEqual(await post('avatar?user=a', body), ['a', '<hello>'])
+    })
+
+    it(`in ${way} is refused if several parameters could take it, or none`, async () => {
+      await assertRefused('show', body, /^400 .* several .*: 'fileName', 'image'. Give the others a value/)
+      await assertRefused('crop', body, /^400 .* several .*: 'image', 'square'/)
+      assert.deepEqual(await post('crop?square=true', body), ['<hello>', true])
+      for (const path of ['compare?left=a&right=b', 'store?name=a&data=b', 'price?symbol=a'])
+        await assertRefused(path, body, /^400 .* no parameter for the upload/)
     })
   }
 
+  it('of another type reaches an optional parameter only if the method declares that', async () => {
+    const remedies = /^415 .* application\/octet-stream or in a form, .* option attachments/
+    for (const type of ['image/png', 'application/yaml', 'text/csv', 'applicaton/json', 'text/plain', '']) {
+      for (const path of ['purge', 'avatar?user=a', 'keep?name=a'])
+        await assertRefused(path, fileOf(type), remedies)
+      for (const path of ['portrait?user=a', 'sketch?user=a'])
+        assert.deepEqual(await post(path, fileOf(type)), ['a', '<hello>'])
+    }
+  })
+
+  it('is not seen in an empty string beside the arguments', async () => {
+    assert.deepEqual(await post('price?symbol=ZMQ', ''), ['ZMQ'])
+    assert.deepEqual(await post('purge?force=false', ''), [false])
+    assert.deepEqual(await post('remove?name=a', ''), ['a', false])
+    assert.deepEqual(await post('flush', ''), [])
+    await assertRefused('show?fileName=a', '', /^400 .* requires argument 'image'/)
+    assert.deepEqual(await post('store?name=a', ''), ['a', '<>'])
+  })
+
   it('is refused if the text may have been meant as arguments', async () => {
-    await assertRefused('save', JSON.stringify({ data: 1 }), /^415 .* use application\/json/)
-    await assertRefused('price', 'ZMQ', /^415 /)
-    for (const text of ['force=false', '']) await assertRefused('remove?name=a', text, /^415 /)
-    await assertRefused('remove?name=a', fileOf('', 'force=false'), /^400 The body is not JSON/)
-    assert.deepEqual(await post('keep?name=a', 'hello'), ['a', '<hello>'])
+    await assertRefused('save', JSON.stringify({ data: 1 }), /^415 .* Send arguments as application\/json/)
+    for (const text of ['ZMQ', 'symbol=ZMQ', 'false']) await assertRefused('price', text, /^415 /)
+    await assertRefused('show?fileName=a', 'false', /^415 /)
+    await assertRefused('remove?name=a', 'force=false', /^415 /)
     await assertRefused('price', fileOf('application/xml', '<symbol/>'), /^415 /)
-    await assertRefused('price', fileOf('', '{"symbol":'), /^400 The body is not JSON/)
-    assert.deepEqual(await post('save', fileOf('', '{"data":1}')), [1])
+    await assertRefused('price', fileOf('', '{"symbol":'), /^415 .* without a type/)
+    await assertRefused('price', fileOf('applicaton/json', '{"symbol":"ZMQ"}'), /^415 /)
+    assert.deepEqual(await post('show?fileName=a', 'hello'), ['a', '<hello>'])
     assert.deepEqual(await post('attach', '{"a":1}'), ['<{"a":1}>'])
     assert.deepEqual(await post('save', formOf(['data', fileOf('application/json', '[1]')])), ['<[1]>'])
   })
 
-  it('can be a JSON file without a type, if the query has the other arguments', async () => {
-    for (const content of ['["other","x"]', '[]', '{"a":1}', '{"name":"b","data":1}'])
-      assert.deepEqual(await post('store?name=a', fileOf('', content)), ['a', `<${content}>`])
-    assert.deepEqual(await post('store?name=a', fileOf('', '{"data":1}')), ['a', 1])
-    assert.deepEqual(await post('store', fileOf('', '["b",1]')), ['b', 1])
+  it('is not seen in JSON, whose refusal then says how to send a file', async () => {
+    for (const type of ['', 'application/json']) {
+      for (const content of ['["x","y"]', '{"a":1}', '{"name":"b","data":1}'])
+        await assertRefused(
+          'store?name=a',
+          fileOf(type, content),
+          /^400 .* If the body is a file, send it as/,
+        )
+      assert.deepEqual(await post('store?name=a', fileOf(type, '{"data":1}')), ['a', 1])
+      assert.deepEqual(await post('store', fileOf(type, '["b",1]')), ['b', 1])
+    }
   })
 
   it('is refused by a method without a parameter for bytes', async () => {
@@ -168,10 +207,32 @@ describe('an upload through the HTTP gateway', () => {
     assert.deepEqual(await post('label', `--x\r\n${part}\r\n\r\n\r\n--x--\r\n`, headers), ['unnamed', null])
   })
 
+  it('can be a part without a file name, whose other parts are decoded strictly', async () => {
+    const postPart = (headers: string, content: string): Promise<unknown> => {
+      const form = `--x\r\nContent-Disposition: form-data; name="data"${headers}\r\n\r\n${content}\r\n--x--\r\n`
+      const file = new File([Buffer.from(form, 'latin1')], '')
+      return post('save', file, { 'content-type': 'multipart/form-data; boundary=x' })
+    }
+    assert.deepEqual(await postPart(`\r\nContent-Type: ${BYTES}`, '42'), ['<42>'])
+    assert.deepEqual(await postPart('\r\nContent-Type: text/plain; charset=latin1', '\xf6'), ['ö'])
+    assert.deepEqual(await postPart('\r\nContent-Transfer-Encoding: base64', 'aGk='), ['hi'])
+    assert.deepEqual(await postPart('', '\xef\xbb\xbfa'), ['\ufeffa'])
+    assert.match(String(await postPart('', '\xff\xfea\0')), /^400 .* 'data' is not valid UTF-8. .* file name/)
+    assert.match(String(await postPart('\r\nContent-Transfer-Encoding: quoted-printable', '=41')), /^415 /)
+    assert.match(String(await postPart('; filename="\xf6"', 'a')), /^400 .* headers in UTF-8/)
+  })
+
+  it('is refused if its form has too many fields', async () => {
+    const form = `${'--x\r\nContent-Disposition: form-data; name="data"\r\n\r\n1\r\n'.repeat(10_001)}--x--`
+    const headers = { 'content-type': 'multipart/form-data; boundary=x' }
+    assert.match(String(await post('save', form, headers)), /^413 .* more than 10000 fields/)
+  })
+
   it('is refused if a file of its form would be lost or misplaced', async () => {
     const file = fileOf(BYTES)
     await assertRefused('save', formOf(['data', file], ['data', file]), /^400 .* several files/)
     await assertRefused('save', formOf(['data', file], ['other', file]), /^400 .* no argument 'other'/)
+    await assertRefused('save', formOf(['data', 'text'], ['data', file]), /^400 .* both a file and a text/)
     await assertRefused('save', formOf(['data', 'text'], ['file', file]), /^400 .* no parameter/)
     await assertRefused(
       'typed',

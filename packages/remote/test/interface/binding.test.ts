@@ -133,31 +133,54 @@ describe('the arguments of a call', () => {
       assert.deepEqual(await post('search?page=3', body), ['a', 10, 3])
   })
 
-  it('come from the body if the query repeats them, and x-czmq-ignored lists the repeated fields', async () => {
-    const cases: [path: string, body: object, result: unknown, ignored: string][] = [
-      ['search?query=b&page=2', ['a'], ['a', 10, 2], 'query'],
-      ['search?query=%ff', { query: 'a' }, ['a', 10, 1], 'query'],
-      ['search?query=b', new URLSearchParams('query=a'), ['a', 10, 1], 'query'],
-      ['tag?first=42', { first: '42' }, ['42', []], 'first'],
-      ['tag?first=42&others=7', ['42', 1, 2], ['42', [1, 2]], 'first, others'],
-      ['store?bytes=5', new Uint8Array(5), '5 bytes as unnamed', 'bytes'],
-      ['attach?bytes=5&name=a', new Uint8Array(5), '5 bytes as a', 'bytes'],
+  it('can be repeated in the query, in any spelling of their value', async () => {
+    const cases: [path: string, body: object, result: unknown][] = [
+      ['search?query=a&page=2', ['a'], ['a', 10, 2]],
+      ['search?query=a', new URLSearchParams('query=a'), ['a', 10, 1]],
+      ['tag?first=42', { first: '42' }, ['42', []]],
+      ['tag?first=1.10', { first: 1.1 }, [1.1, []]],
+      ['tag?first={"b":2,"a":1}', { first: { a: 1, b: 2 } }, [{ a: 1, b: 2 }, []]],
+      ['tag?first=42&others=1&others=2', ['42', '1', 2], ['42', ['1', 2]]],
     ]
-    for (const [path, body, result, ignored] of cases) {
+    for (const [path, body, result] of cases) assert.deepEqual(await post(path, body), result, path)
+  })
+
+  it('are rejected if the body and the query have different values for one', async () => {
+    const cases: [path: string, body: object, name: string][] = [
+      ['search?query=b&page=2', ['a'], 'query'],
+      ['search?query=b', new URLSearchParams('query=a'), 'query'],
+      ['tag?first=1&first=1', { first: 1 }, 'first'],
+      ['tag?first=42&others=7', ['42', 1, 2], 'others'],
+      ['attach?bytes=5&name=a', new Uint8Array(5), 'bytes'],
+    ]
+    for (const [path, body, name] of cases) {
       const response = await send(path, body)
-      assert.deepEqual(
-        [await response.json(), response.headers.get('x-czmq-ignored')],
-        [result, ignored],
-        path,
-      )
+      assert.equal(response.status, 400, path)
+      assert.match(await response.text(), new RegExp(`different values for '${name}'. Send it in only one`))
     }
+  })
+
+  it('keep all digits of a long integer, wherever it is', async () => {
+    const id = '1800000000123456789'
+    const postJson = async (path: string, body: string): Promise<unknown> => {
+      const headers = { 'content-type': 'application/json' }
+      return (await fetch(`${gateway.url}call/com.foo.x/${path}`, { method: 'POST', headers, body })).json()
+    }
+    assert.deepEqual(await postJson(`tag?first=${id}`, `{"first":${id}}`), [id, []])
+    assert.deepEqual(await postJson('tag', `[{"ids":[-${id}]}, ${2 ** 60}]`), [
+      { ids: [`-${id}`] },
+      [2 ** 60],
+    ])
+    assert.deepEqual(await post(`tag?first=[${id}]`), [[id], []])
+    assert.equal(await postJson('book', `["1970-01-02",${id}]`), `86400000 ${BigInt(id) + 1n}`)
   })
 
   it('are rejected if the query has an unknown field, except a cache buster', async () => {
     for (const [query, message] of Object.entries({
       'nmae=x': /no argument 'nmae'; did you mean 'name'\?/,
       't=123': /no argument 't'\. Remove it from the query, or name it '_'/,
-      '%ff%0a=%': /has no argument/,
+      '%0a=%': /has no argument/,
+      'name=%ff': /query is not valid UTF-8/,
     })) {
       const response = await send(`store?${query}`, new Uint8Array(1))
       assert.equal(response.status, 400)

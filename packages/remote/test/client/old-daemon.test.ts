@@ -24,7 +24,7 @@ describe('a daemon before 0.5.0', () => {
     const proxy = context().connect<typeof shop>(daemon.address, 'com.foo.shop')
     await assert.rejects(async () => proxy.store(), {
       name: 'ConfigurationError',
-      message: `The daemon at ${daemon.address} is too old. Update its @czmq/remote to 0.5.0 or later`,
+      message: `The daemon at ${daemon.address} is too old. Update its @czmq/remote to 0.6.0 or later`,
     })
     assert.equal(count, 1)
   })

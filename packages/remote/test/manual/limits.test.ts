@@ -32,7 +32,6 @@ describe('the documented options', () => {
     const page = readFileSync(join(import.meta.dirname, '../../docs/options.md'), 'utf8')
     const names = Object.keys({ ...DAEMON_OPTIONS, ...CONTEXT_OPTIONS, ...LOCATE_OPTIONS })
     const undocumented = names.filter((name) => !page.includes(`\`${name}\``))
-    // These options are internal, so the manual omits them
-    assert.deepEqual(undocumented, ['lost', 'peerInterval', 'pythonTypes', 'reach'])
+    assert.deepEqual(undocumented, [])
   })
 })

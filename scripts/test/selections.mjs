@@ -13,6 +13,8 @@ const GUARD_TESTS = [
 /** Matches tests that expect something else of the system's library, or that czmq's own library skips. */
 const ASKS_FOR_LIBRARY = /\bisPatched\b|lacks draft sockets|GSSAPI in libzmq|withGssapi/
 const USES_ROUNDS = /helpers\/rounds\.ts'/
+/** A `TestBed` does not match, because it always uses libzmq. */
+const STARTS_DAEMON = /\buse(Fixtures|Serve)\b|\b(Daemon|Nameserver)\.start\b|'\.\/(matrix|random-cuts)\.ts'/
 const STARTS_ZSH_OR_FISH = /'(zsh|fish)\b/
 
 /** Returns the files that test/heavy.txt lists. */
@@ -36,6 +38,12 @@ export function listHeavyTests() {
 export function listWorkaroundTests() {
   const asking = listTestFiles('all').filter((file) => contains(file, ASKS_FOR_LIBRARY))
   return [...new Set([...GUARD_TESTS, ...asking])]
+}
+
+/** Returns the quick files of @czmq/remote whose daemons can use either transport. */
+export function listRemoteTransportTests() {
+  const remote = new Set(listTestsIn('packages/remote/test'))
+  return listTestFiles('quick').filter((file) => remote.has(file) && contains(file, STARTS_DAEMON))
 }
 
 /** Returns the tests of sessions with devices, and the other files of that package that start zsh or fish. */

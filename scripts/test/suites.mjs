@@ -4,7 +4,13 @@ import { provideStableArchives } from '../prebuild/sources.mjs'
 import { thisMachine } from '../setup/machine.mjs'
 import { listTestFiles } from './files.mjs'
 import { requireLibzmq, requireMacosBuilds } from './requirements.mjs'
-import { listHeavyTests, listLightTests, listShellTests, listWorkaroundTests } from './selections.mjs'
+import {
+  listHeavyTests,
+  listLightTests,
+  listRemoteTransportTests,
+  listShellTests,
+  listWorkaroundTests,
+} from './selections.mjs'
 
 /**
  * A suite has either `files`, which mocha runs, or a `program`.
@@ -66,6 +72,12 @@ const SUITES_WITH_OTHER_VERSIONS = {
     purpose: "process exit with the system's libzmq, which is too slow for workarounds",
     files: ['test/sockets/exit.long.test.ts'],
     variables: { CZMQ_LIBRARY: 'system' },
+  },
+  'remote-libzmq': {
+    purpose: 'the quick tests of @czmq/remote on libzmq, as with CURVE, instead of on direct sockets',
+    minutes: 2,
+    files: listRemoteTransportTests,
+    variables: { REMOTE_TRANSPORT: 'libzmq', CZMQ_TEST_ROUNDS: 'few' },
   },
   'new-openssh': {
     purpose: "logins with a current OpenSSH, whose questions and options differ from Debian's",

@@ -5,7 +5,10 @@
 import { createInterface } from 'node:readline'
 import { collectGarbage } from '../../../../test/helpers/gc.ts'
 import { Context, type Remote, RemoteError } from '../../src/index.ts'
+import { applyDefaultTransport } from '../helpers/default-transport.ts'
 import type { Faults } from './fault-worker.ts'
+
+applyDefaultTransport()
 
 const [, , address = '', timeout = '60000'] = process.argv
 const heartbeat = { interval: 200, timeout: Number(timeout) }

@@ -8,7 +8,10 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs'
 import { collectGarbage } from '../../../../test/helpers/gc.ts'
 import { Daemon, type DaemonOptions, expose } from '../../src/index.ts'
 import { blockEventLoop } from '../helpers/block.ts'
+import { applyDefaultTransport } from '../helpers/default-transport.ts'
 import { type Memory, measureMemory } from '../helpers/memory.ts'
+
+applyDefaultTransport()
 
 /** The interface that this daemon provides. */
 export interface Faults {

@@ -1,6 +1,9 @@
 // A client in a child process. Usage: `caller.ts ADDRESS`.
 // Acquires a resource that the daemon tracks, reads from a stream, and then waits.
 import { Context } from '../../src/index.ts'
+import { applyDefaultTransport } from './default-transport.ts'
+
+applyDefaultTransport()
 
 interface Tracker {
   track(): void

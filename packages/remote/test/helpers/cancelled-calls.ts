@@ -2,6 +2,9 @@
 // KIND`.
 import { once } from 'node:events'
 import { Context, call, current, Daemon } from '../../src/index.ts'
+import { applyDefaultTransport } from './default-transport.ts'
+
+applyDefaultTransport()
 
 type Callback = () => Promise<unknown>
 

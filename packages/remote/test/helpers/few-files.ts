@@ -1,6 +1,9 @@
 // A client in a child process that uses up its file descriptors. Usage: `few-files.ts NAMESERVER`.
 import { closeSync, openSync } from 'node:fs'
 import { Context } from '../../src/index.ts'
+import { applyDefaultTransport } from './default-transport.ts'
+
+applyDefaultTransport()
 
 const [, , nameserver = ''] = process.argv
 const com = new Context({

@@ -3,6 +3,9 @@ import { liveHandles } from 'czmq'
 import { until } from '../../../../test/helpers/until.ts'
 import { Context, type ContextOptions, Daemon, type DaemonOptions } from '../../src/index.ts'
 import { freeAddress } from './address.ts'
+import { applyDefaultTransport, isLibzmqForced } from './default-transport.ts'
+
+applyDefaultTransport()
 
 /** With the default heartbeat timeout, a process that stalls for a few seconds loses its connections. */
 const heartbeat = { timeout: 60_000 }
@@ -30,15 +33,12 @@ export function useFixtures(): {
     return closable
   }
   return {
-    daemon: async (options = {}) =>
-      also(
-        await Daemon.start({
-          grace: 1000,
-          heartbeat,
-          ...options,
-          address: options.address ?? (await freeAddress()),
-        }),
-      ),
+    async daemon(options = {}) {
+      const address = options.address ?? (await freeAddress())
+      const daemon = also(await Daemon.start({ grace: 1000, heartbeat, ...options, address }))
+      if (isLibzmqForced) assert.equal(daemon.transport, 'libzmq')
+      return daemon
+    },
     context: (options = {}) => also(new Context({ ...LONG_TIMEOUTS, ...options })),
     also,
   }

@@ -2,6 +2,9 @@
 // of an attribute.
 import { setImmediate } from 'node:timers/promises'
 import { Context, Daemon, expose, type Remote } from '../../src/index.ts'
+import { applyDefaultTransport } from './default-transport.ts'
+
+applyDefaultTransport()
 
 const warnings: string[] = []
 process.removeAllListeners('warning').on('warning', (warning: Error & { code?: string }) => {

@@ -7,7 +7,10 @@
 // - `find PORT` discovers a nameserver by its announcements.
 import { createInterface } from 'node:readline'
 import { Context, NAMESERVER, Nameserver, type NameserverApi } from '../../src/index.ts'
+import { applyDefaultTransport } from './default-transport.ts'
 import { measureMemory } from './memory.ts'
+
+applyDefaultTransport()
 
 const [, , address = 'tcp://127.0.0.1:*', ...peers] = process.argv
 const heartbeat = { interval: 200, timeout: Number(process.env.HEARTBEAT_TIMEOUT ?? 60_000) }

@@ -3,6 +3,9 @@
 import { once } from 'node:events'
 import { behavior, current, Daemon, idempotent, method, provides, type Remote } from '../../src/index.ts'
 import { blockEventLoop } from './block.ts'
+import { applyDefaultTransport } from './default-transport.ts'
+
+applyDefaultTransport()
 
 let calls = 0
 const stopped: string[] = []

@@ -5,6 +5,9 @@ import { setImmediate } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { from } from 'rxjs'
 import { Context, Daemon, expose, introspect, type Remote } from '../../src/index.ts'
+import { applyDefaultTransport } from './default-transport.ts'
+
+applyDefaultTransport()
 
 const warnings: string[] = []
 process.removeAllListeners('warning').on('warning', ({ name }) => warnings.push(name))

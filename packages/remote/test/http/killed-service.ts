@@ -1,6 +1,9 @@
 // A service for a test to kill.
 
 import { Daemon, TABLES } from '../../src/index.ts'
+import { applyDefaultTransport } from '../helpers/default-transport.ts'
+
+applyDefaultTransport()
 
 const [address = '', nameserver = '', service = '', lease = 60_000] = process.argv.slice(2)
 const data = { [TABLES]: 'com.foo.killed' }

@@ -1,4 +1,4 @@
-// The system's Chromium, headless, for tests and scripts.
+// The system's Chromium and Firefox, headless, for tests and scripts.
 
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
@@ -20,7 +20,9 @@ const OFFLINE_FLAGS = [
 const canRun = (path: string): boolean => existsSync(path) && spawnSync(path, ['--version']).status === 0
 
 const folders = (process.env.PATH ?? '').split(delimiter).filter((each) => each !== '')
-const file = BROWSER_NAMES.flatMap((name) => folders.map((folder) => join(folder, name))).find(canRun)
+const findProgram = (names: readonly string[]): string | undefined =>
+  names.flatMap((name) => folders.map((folder) => join(folder, name))).find(canRun)
+const file = findProgram(BROWSER_NAMES)
 
 /** Whether Chromium is in `PATH`; for `describeWith`. */
 export const hasBrowser: boolean = file !== undefined
@@ -36,6 +38,23 @@ export async function launchBrowser(): Promise<Browser> {
     args: [...OFFLINE_FLAGS, '--disable-gpu', ...sandbox],
     defaultViewport: { width: 1280, height: 800 },
     pipe: true,
+    timeout: DEADLINE_MS,
+  })
+}
+
+/** Returns the path of Firefox, if it is in `PATH`. */
+export function findFirefox(): string | undefined {
+  return findProgram(['firefox-esr', 'firefox'])
+}
+
+/** Starts Firefox with an empty profile. It can resolve no name, so it contacts none of Mozilla's servers. */
+export async function launchFirefox(executablePath: string): Promise<Browser> {
+  const { launch } = await import('puppeteer-core')
+  return launch({
+    browser: 'firefox',
+    executablePath,
+    extraPrefsFirefox: { 'network.dns.disabled': true, 'network.proxy.type': 0 },
+    defaultViewport: { width: 1280, height: 800 },
     timeout: DEADLINE_MS,
   })
 }

@@ -12,18 +12,18 @@ export const HEADINGS: Record<Measure, string> = {
   p95: 'p95',
 }
 
-export const PERIODS: Record<Figures['period'], string> = {
-  recent: 'over 10 s',
-  earlier: 'from its last calls',
-  unpolled: 'from a time without polls',
-  start: 'since it started',
+export const RECENT_PERIOD = 'over 10 s'
+
+/** Names one of the periods of some figures. */
+export function namePeriod(period: Figures['p95Period'], { unpolledSince }: Figures): string {
+  if (period === 'unpolled') return `over the last ${formatSpan(unpolledSince)}`
+  return { recent: RECENT_PERIOD, earlier: 'from its last calls', start: 'since it started' }[period]
 }
 
 /** Says which calls the error share covers, and how old they are. */
-export function describePeriod({ period, age, calls }: Figures): string {
-  if (period === 'recent' || calls === 0) return PERIODS[period]
-  if (period === 'earlier') return `${PERIODS.earlier}, ${formatSpan(age)} ago`
-  return age < 1 ? PERIODS[period] : `${PERIODS[period]}; no calls for at least ${formatSpan(age)}`
+export function describePeriod(figures: Figures): string {
+  const { period, age } = figures
+  return period === 'recent' ? RECENT_PERIOD : `${namePeriod(period, figures)}, ${formatSpan(age)} ago`
 }
 
 interface TileProps {
@@ -61,7 +61,7 @@ export function FigureCells({ figures, history, span }: CellsProps): VNode {
   return (
     <>
       {cell('rate', formatRate(figures?.rate ?? null))}
-      {cell('inFlight', figures ? formatCount(figures.inFlight) : NONE)}
+      {cell('inFlight', figures ? formatCount(figures.inFlight) : NONE, figures?.overdue ? 'bad' : '')}
       {cell('errors', formatPercent(figures?.errors ?? null), figures?.errors ? 'bad' : '')}
       {cell('p95', formatLatency(figures?.p95 ?? null))}
       <td class="trend">
@@ -71,7 +71,7 @@ export function FigureCells({ figures, history, span }: CellsProps): VNode {
         {isOld && (
           <div class="muted">
             Figures {describePeriod(figures)}
-            {figures.p95Period !== figures.period && `; p95 ${PERIODS[figures.p95Period]}`}
+            {figures.p95Period !== figures.period && `; p95 ${namePeriod(figures.p95Period, figures)}`}
           </div>
         )}
       </td>

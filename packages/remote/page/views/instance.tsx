@@ -1,7 +1,7 @@
 import type { VNode } from 'preact'
 import type { InstanceView } from '../../src/http/dashboard/views.ts'
 import { Chart, type ChartKind } from '../components/chart.tsx'
-import { describePeriod, PERIODS, spanOf, Tile } from '../components/figures.tsx'
+import { describePeriod, namePeriod, RECENT_PERIOD, spanOf, Tile } from '../components/figures.tsx'
 import { OfferedTable } from '../components/offered-table.tsx'
 import { MetricsHint, Note, StateBadge, Tags, Text, titleOf } from '../components/text.tsx'
 import {
@@ -159,16 +159,18 @@ function Totals({ instance: { figures } }: { instance: InstanceView }): VNode | 
   return (
     <dl class="tiles">
       <Tile label="Calls a second" value={formatRate(figures.rate)}>
-        {PERIODS.recent}
+        {RECENT_PERIOD}
       </Tile>
-      <Tile label="Calls in flight" value={formatCount(figures.inFlight)}>
-        begun, but not finished
+      <Tile label="Calls in flight" value={formatCount(figures.inFlight)} isBad={figures.overdue > 0}>
+        {figures.overdue > 0
+          ? `${formatCount(figures.overdue)} of them timed out`
+          : 'begun, but not finished'}
       </Tile>
       <Tile label="Errors" value={formatPercent(figures.errors)} isBad={figures.failed > 0}>
         {formatCount(figures.failed)} of {formatCount(figures.calls)}, {period}
       </Tile>
       <Tile label="95th percentile" value={formatLatency(figures.p95)}>
-        {figures.p95Period === figures.period ? period : PERIODS[figures.p95Period]}
+        {figures.p95Period === figures.period ? period : namePeriod(figures.p95Period, figures)}
       </Tile>
     </dl>
   )

@@ -104,17 +104,19 @@ function emptyText({ filter }: Query, { hasNameserver }: Summary): string {
 }
 
 function Totals({ summary }: { summary: Summary }): VNode {
-  const { states, nameserverProblems, rate: calls, failures, inFlight } = summary
+  const { states, missed, nameserverProblems, rate: calls, failures, inFlight } = summary
   const { gone, up, ...others } = states
-  const total = Object.values(states).reduce((sum, each) => sum + each, 0) - gone
+  const total = Object.values(states).reduce((sum, each) => sum + each, 0) - gone + missed
   const notUp = Object.entries(others)
     .filter(([, amount]) => amount > 0)
     .map(([state, amount]) => `${formatCount(amount)}\u00a0${state}`)
   if (nameserverProblems > 0) notUp.push(`${formatPlural(nameserverProblems, 'nameserver')} with problems`)
+  if (missed === 0 && notUp.length === 0) notUp.push('no problems')
+  if (gone > 0) notUp.push(`${formatCount(gone)}\u00a0gone`)
   return (
     <dl class="tiles">
       <Tile label="Healthy instances" value={`${formatCount(up)} of ${formatCount(total)}`}>
-        {notUp.join(', ') || 'no problems'}
+        {notUp.join(', ')}
       </Tile>
       <Tile label="Calls a second" value={formatRate(calls)}>
         on all instances
@@ -136,7 +138,7 @@ function GroupRow({ group }: { group: Group }): VNode {
         <strong>
           <Text>{group.interface}</Text>
         </strong>{' '}
-        <span class={group.healthy < group.instances ? 'bad' : 'muted'}>
+        <span class={group.healthy < Math.max(1, group.instances) ? 'bad' : 'muted'}>
           {formatCount(group.healthy)} of {formatCount(group.instances)} healthy
         </span>
       </th>
@@ -161,7 +163,7 @@ function Row({ row, span }: { row: InstanceRow; span: number }): VNode {
   } = row
   const title = titleOf(row)
   return (
-    <tr class={state}>
+    <tr class={state === 'gone' && row.isProblem ? 'warning' : state}>
       <td class="state">
         <StateBadge state={state} />
       </td>

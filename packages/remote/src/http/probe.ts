@@ -9,6 +9,7 @@ import { ConnectionLost, RemoteError, ServiceNotAvailable, Timeout } from '../co
 import { type ErrorClassCount, MAX_ERROR_CLASSES } from '../services/error-classes.ts'
 import { LATENCY_BUCKETS, METRICS, type MethodMetrics } from '../services/metrics.ts'
 import type { NameRecord } from '../services/nameserver-api.ts'
+import { MAX_CALL_SLOTS } from '../services/recent-calls.ts'
 import { SOCKET_LIMIT_CODES } from '../transport/client-socket.ts'
 
 /** The result of probing an instance. */
@@ -88,7 +89,10 @@ export class Prober {
 
     try {
       this.#proxy ??= await connectToInstance<MetricsApi>(this.#context, this.#record, METRICS)
-      if (hasMetrics) return validateMetrics(await this.#proxy.read(this.#onFailures))
+      if (hasMetrics)
+        return validateMetrics(await this.#proxy.read(this.#onFailures), {
+          needsRecent: this.#onFailures !== undefined,
+        })
       await ping(this.#proxy)
       return { up: true, methods: null }
     } catch (error) {
@@ -119,11 +123,17 @@ function classifyFailure(error: unknown, hasMetrics: boolean): ProbeResult {
   return { up: true, methods: null, reason: hasMetrics ? `Its metrics cannot be read: ${reason}` : reason }
 }
 
-function validateMetrics(reply: unknown): ProbeResult {
+function validateMetrics(reply: unknown, { needsRecent }: { needsRecent: boolean }): ProbeResult {
   if (!Array.isArray(reply) || !reply.every(isMethodMetrics))
     return { up: true, methods: null, reason: 'Its metrics are malformed' }
   if (reply.length > MAX_METHODS)
     return { up: true, methods: null, reason: `It has metrics of more than ${MAX_METHODS} methods` }
+  if (needsRecent && reply.some(({ recent }) => recent === undefined))
+    return {
+      up: true,
+      methods: null,
+      reason: 'Its metrics are too old. Update its @czmq/remote to 0.6.0 or later',
+    }
   return { up: true, methods: reply }
 }
 
@@ -134,6 +144,11 @@ function isErrorClassCount(value: unknown): boolean {
   return typeof name === 'string' && typeof code === 'string' && isCount(count)
 }
 
+function isSlotList(value: unknown): boolean {
+  const isSlot = (slot: unknown): boolean => Array.isArray(slot) && slot.length === 3 && slot.every(isCount)
+  return Array.isArray(value) && value.length <= MAX_CALL_SLOTS && value.every(isSlot)
+}
+
 function isMethodMetrics(value: unknown): value is MethodMetrics {
   const {
     interface: name,
@@ -142,13 +157,16 @@ function isMethodMetrics(value: unknown): value is MethodMetrics {
     errors,
     errorClasses = [],
     inFlight,
+    overdue = 0,
+    invalid = 0,
+    recent = [],
     seconds,
     buckets,
   } = Object(value) as MethodMetrics
   return (
     typeof name === 'string' &&
     typeof method === 'string' &&
-    [calls, inFlight, seconds].every(isCount) &&
+    [calls, inFlight, overdue, invalid, seconds].every(isCount) &&
     typeof errors === 'object' &&
     errors !== null &&
     Object.values(errors).every(isCount) &&
@@ -157,6 +175,7 @@ function isMethodMetrics(value: unknown): value is MethodMetrics {
     errorClasses.every(isErrorClassCount) &&
     Array.isArray(buckets) &&
     buckets.length === LATENCY_BUCKETS.length + 1 &&
-    buckets.every(isCount)
+    buckets.every(isCount) &&
+    isSlotList(recent)
   )
 }

@@ -1,9 +1,11 @@
-import { BadRequest, CODES } from '../common/errors.ts'
+import { BadRequest, CODES, Timeout } from '../common/errors.ts'
 import { isPromise } from '../common/realms.ts'
-import { current } from '../interface/call-context.ts'
+import { type CallContext, current } from '../interface/call-context.ts'
 import { method, provides } from '../interface/expose.ts'
 import type { Hook, Invocation } from '../interface/invocation.ts'
 import type { Header } from '../protocol/messages.ts'
+import { isReceived } from '../protocol/received-errors.ts'
+import { DeadlineWatch, type WatchedCall } from './deadline-watch.ts'
 import { countError, type ErrorClassCount } from './error-classes.ts'
 import { FailureWatch } from './failure-watch.ts'
 import { type CallSlot, RecentCalls } from './recent-calls.ts'
@@ -22,7 +24,10 @@ export interface MethodMetrics {
   interface: string
   /** The name of the method. */
   method: string
-  /** Completed calls, including failed ones and those that were refused for overload. */
+  /**
+   * Completed calls, including failed ones and those that were refused for overload. A call that runs past its
+   * caller's timeout is counted then, as failed with `Timeout`, whether or not its method ever returns.
+   */
   calls: number
   /** The number of failed calls, by code. */
   errors: Record<number, number>
@@ -43,6 +48,10 @@ export interface MethodMetrics {
   buckets: number[]
   /** The last seconds that had calls. Only a reader that passes `onFailures` gets them. @internal */
   recent?: CallSlot[]
+  /** How many calls in flight have passed their deadlines. It is sent with `recent`. @internal */
+  overdue?: number
+  /** How many failed calls had invalid arguments, which `recent` leaves out. It is sent with `recent`. @internal */
+  invalid?: number
 }
 
 /**
@@ -64,12 +73,22 @@ export interface WorkMetrics {
  */
 const MAX_WORK_NAMES = 100
 
+/** What only the dashboard reads of a method. {@link MethodMetrics} explains the fields. */
+interface MethodHealth {
+  readonly recent: RecentCalls
+  overdue: number
+  invalid: number
+}
+
+const OVERDUE = new Timeout('The call timed out')
+
 /** Collects the call metrics of a daemon. */
 @provides(METRICS)
 export class Metrics {
   readonly #methods = new Map<string, MethodMetrics>()
   readonly #work = new Map<string, WorkMetrics>()
-  readonly #recentCalls = new Map<MethodMetrics, RecentCalls>()
+  readonly #health = new Map<MethodMetrics, MethodHealth>()
+  readonly #deadlines = new DeadlineWatch()
   readonly #failures = new FailureWatch()
   readonly #isKnown: (interfaceName: string, method: string) => boolean
 
@@ -87,13 +106,14 @@ export class Metrics {
   read(onFailures?: () => unknown): MethodMetrics[] {
     if (typeof onFailures === 'function') this.#failures.add(current(), onFailures)
     else if (onFailures !== undefined) throw new BadRequest('onFailures must be a function')
+    this.#deadlines.check()
     const now = performance.now()
     return [...this.#methods.values()].map((each) => ({
       ...each,
       errors: { ...each.errors },
       ...(each.errorClasses && { errorClasses: each.errorClasses.map((entry) => ({ ...entry })) }),
       buckets: [...each.buckets],
-      ...(onFailures && { recent: this.#recentCallsOf(each).read(now) }),
+      ...(onFailures && { ...this.#healthOf(each), recent: this.#healthOf(each).recent.read(now) }),
     }))
   }
 
@@ -128,7 +148,7 @@ export class Metrics {
         this.#countSuccess(entry, endCall(entry, begin), 1)
         return result
       }
-      return this.#countWhenSettled(entry, begin, result)
+      return this.#countWhenSettled(entry, { begin, context: call.context }, result)
     } catch (error) {
       this.#countFailure(entry, endCall(entry, begin), error)
       throw error
@@ -142,39 +162,64 @@ export class Metrics {
     this.#countFailure(entry, waited / 1000, error)
   }
 
-  async #countWhenSettled(entry: MethodMetrics, begin: number, result: Promise<unknown>): Promise<unknown> {
+  async #countWhenSettled(
+    entry: MethodMetrics,
+    { begin, context }: { begin: number; context: CallContext },
+    result: Promise<unknown>,
+  ): Promise<unknown> {
+    let isCounted = false
+    const watched: WatchedCall = {
+      getRemaining: () => context.remaining,
+      onOverdue: () => {
+        isCounted = true
+        this.#healthOf(entry).overdue++
+        this.#countFailure(entry, (performance.now() - begin) / 1000, OVERDUE)
+      },
+    }
+    this.#deadlines.add(watched)
+
     try {
       const value = await result
-      this.#countSuccess(entry, endCall(entry, begin), 1)
+      if (isCounted) return value
+      const seconds = (performance.now() - begin) / 1000
+      if (context.remaining > 0) this.#countSuccess(entry, seconds, 1)
+      else this.#countFailure(entry, seconds, OVERDUE)
       return value
     } catch (error) {
-      this.#countFailure(entry, endCall(entry, begin), error)
+      if (!isCounted) this.#countFailure(entry, (performance.now() - begin) / 1000, error)
       throw error
+    } finally {
+      entry.inFlight--
+      this.#deadlines.delete(watched)
+      if (isCounted) this.#healthOf(entry).overdue--
     }
   }
 
   #countSuccess(entry: MethodMetrics, seconds: number, count: number): void {
     addDurations(entry, seconds, count)
-    this.#recentCallsOf(entry).add(count, 0)
+    this.#healthOf(entry).recent.add(count, 0)
     if (entry.interface !== METRICS) this.#failures.countSuccess(count)
   }
 
   #countFailure(entry: MethodMetrics, seconds: number, error: unknown): void {
     const code = codeOf(error)
     addDurations(entry, seconds, 1)
-    this.#recentCallsOf(entry).add(1, 1)
     entry.errors[code] = (entry.errors[code] ?? 0) + 1
     entry.errorClasses ??= []
     countError(entry.errorClasses, error)
+
+    // Invalid arguments are the caller's mistake, and say nothing about the service's health. If the error is from
+    // a call that the method has made, the mistake is the service's
+    if (error instanceof BadRequest && !isReceived(error)) {
+      this.#healthOf(entry).invalid++
+      return
+    }
+    this.#healthOf(entry).recent.add(1, 1)
     if (entry.interface !== METRICS) this.#failures.countFailure()
   }
 
-  #recentCallsOf(entry: MethodMetrics): RecentCalls {
-    const existingCalls = this.#recentCalls.get(entry)
-    if (existingCalls) return existingCalls
-    const calls = new RecentCalls()
-    this.#recentCalls.set(entry, calls)
-    return calls
+  #healthOf(entry: MethodMetrics): MethodHealth {
+    return this.#health.getOrInsertComputed(entry, createHealth)
   }
 
   /**
@@ -208,6 +253,10 @@ function addDurations(entry: MethodMetrics, seconds: number, count: number): voi
   const bucketIndex = LATENCY_BUCKETS.findIndex((limit) => seconds <= limit)
   const index = bucketIndex === -1 ? LATENCY_BUCKETS.length : bucketIndex
   entry.buckets[index] = (entry.buckets[index] ?? 0) + count
+}
+
+function createHealth(): MethodHealth {
+  return { recent: new RecentCalls(), overdue: 0, invalid: 0 }
 }
 
 function stringOrEmpty(value: unknown): string {

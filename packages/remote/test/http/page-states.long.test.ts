@@ -103,10 +103,11 @@ describeWith('chromium', hasBrowser, "the dashboard's states", function () {
     await waitForText(page, 'nav a', /^Overview1 with problems$/)
   })
 
-  it('keep the tabs of a crashed instance after its record has expired, but not after a clean stop', async () => {
+  it('keep the tabs of a crashed instance after its record has expired, but not after the clean stop of one of several', async () => {
     const program = await startProcess(3000)
     const tables = () => [{ title: 'Jobs', rows: [] }]
     const stopping = await start('/stopping', { tables }, { data: { [TABLES]: 'com.foo.x' } })
+    await start('/staying', { run: () => 1 })
     await open()
     await waitForText(page, 'nav', /^OverviewEnginesJobsCalls$/)
     await Promise.all([program.close(), stopping.close()])

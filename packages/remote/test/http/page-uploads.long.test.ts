@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
-import { rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'puppeteer-core'
 import { z } from 'zod'
 import { hasBrowser } from '../../../../test/helpers/browser.ts'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
-import { waitForText } from '../../../../test/helpers/tab.ts'
+import { isInView, waitForText } from '../../../../test/helpers/tab.ts'
 import { useDashboard } from './page.ts'
 
 describeWith('chromium', hasBrowser, "the dashboard's uploads", function () {
@@ -20,12 +20,7 @@ describeWith('chromium', hasBrowser, "the dashboard's uploads", function () {
     file = join(folder(), 'notes.txt')
   })
 
-  /** Writes the file. Its time differs for each length, however coarse the file system's clock is. */
-  function write(text: string): void {
-    writeFileSync(file, text)
-    utimesSync(file, 1000, 1000 + text.length)
-  }
-
+  const write = (text: string): void => writeFileSync(file, text)
   const choose = async (): Promise<void> => (await page.$('input[type=file]'))?.uploadFile(file)
   const listFields = (selector = '[data-argument]'): Promise<unknown> =>
     page.evaluate(`[...document.querySelectorAll('${selector}')].map((each) => each.dataset.argument)`)
@@ -36,25 +31,6 @@ describeWith('chromium', hasBrowser, "the dashboard's uploads", function () {
     await page.locator('[value=File]').click()
     await choose()
   }
-
-  it('report a file that has changed, and send its new content once it is chosen again', async () => {
-    const received: string[] = []
-    await start('/1', { put: (bytes: Uint8Array) => `call ${received.push(String(bytes))}` })
-    await open('#/calls')
-    await page.locator('[value=File]').click()
-    write('')
-
-    for (const [index, next] of ['a longer text', 'short', null].entries()) {
-      await choose()
-      await submit()
-      await waitForText(page, '.result pre', new RegExp(`call ${index + 1}`))
-      if (next === null) rmSync(file)
-      else write(next)
-      await submit()
-      await waitForText(page, '.result [role=alert]', /^The file has changed .* Choose it again\.$/)
-    }
-    assert.deepEqual(received, ['', 'a longer text', 'short'])
-  })
 
   it("do not run while a required field is blank, and have no field for the file's argument", async () => {
     const received: string[] = []
@@ -94,7 +70,7 @@ describeWith('chromium', hasBrowser, "the dashboard's uploads", function () {
     write('abc')
 
     await showMethod('join')
-    await waitForText(page, '.fields label', /^one gets the file if left blank$/)
+    await waitForText(page, 'label', /^Fill in the other arguments, and leave blank/)
     await page.locator('[data-argument=one]').fill('typed')
     await waitForText(page, '.fields label', /^other gets the file if left blank$/)
     await submit()
@@ -104,5 +80,20 @@ describeWith('chromium', hasBrowser, "the dashboard's uploads", function () {
     await waitForText(page, 'label', /^No argument is left that can take a file$/)
     await submit()
     await waitForText(page, '.result [role=alert]', /has no parameter for the upload/)
+  })
+
+  it('scroll to their result in a small window', async () => {
+    const files = {
+      put: (bytes: Uint8Array, name = 'a', owner = 'b', mode = 1) => `${bytes} ${name} ${owner} ${mode}`,
+    }
+    ;(await start('/1', { run: () => 1 })).provide('com.foo.files', files)
+    await page.setViewport({ width: 360, height: 640 })
+    await open('#/calls?interface=com.foo.files')
+    write('abc')
+
+    await showMethod('put')
+    await submit()
+    await waitForText(page, '.result pre', /abc a b 1/)
+    assert.equal(await isInView(page, '.result'), true)
   })
 })

@@ -4,7 +4,8 @@ import type { Page } from 'puppeteer-core'
 import { hasBrowser } from '../../../../test/helpers/browser.ts'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { checkAccessible, textsOf, waitForText } from '../../../../test/helpers/tab.ts'
-import { METRICS, TABLES, type WorkMetrics } from '../../src/index.ts'
+import { until } from '../../../../test/helpers/until.ts'
+import { METRICS, type WorkMetrics } from '../../src/index.ts'
 import { useDashboard } from './page.ts'
 
 describeWith('chromium', hasBrowser, "the dashboard's state Failing", function () {
@@ -66,20 +67,24 @@ describeWith('chromium', hasBrowser, "the dashboard's state Failing", function (
     await waitForText(page, 'tbody', /^Failing\/healthy/)
   })
 
-  it('is not guessed from the totals of a service that does not report its last calls', async () => {
+  it('is not guessed from the totals of a daemon that is too old to report its last calls', async () => {
     const source = await daemon({ metrics: true, grace: 0 })
-    const work = source.workMetrics('com.foo.x', 'job')
-    const tables = () => [{ title: 'Jobs', rows: [{ name: 'first job' }] }]
-    const service = await start('/totals', { tables }, { metrics: false, data: { [TABLES]: 'com.foo.x' } })
+    count(source.workMetrics('com.foo.x', 'job'), 10)
+    const service = await start('/totals', { run: () => 1 }, { metrics: false })
     service.provide(METRICS, { read: (_onFailures: unknown) => source.metrics() })
     await service.registered
-    countPast(work, [240, 10], 0)
-    countPast(work, [10, 0], 10)
-    await open('#/instance?name=/totals')
-    await waitForText(page, 'main', /Unknown100 of 2400 calls failed while it was not polled.*first job/)
-    await waitForText(page, '.tile', /since it started; no calls for at least \d+ s$/)
+    await open()
+    await waitForText(page, 'tbody', /^Up\/totals.*too old. Update its @czmq\/remote to 0.6.0 or later/)
+  })
 
-    count(work, 0)
+  it('names the period of a percentile whose calls were made while no page was open', async () => {
+    const service = await start('/1', { run: () => 1 })
+    await open('#/instance?name=/1')
     await waitForText(page, '.title .badge', /^Up$/)
+    await page.locator('.live button').click()
+    await until(() => service.statistics.sessions === 0)
+    count(service.workMetrics('com.foo.x', 'job'), 0)
+    await page.locator('.live button').click()
+    await waitForText(page, '.tile', /^95th percentile.*over the last \d+ (s|min)$/)
   })
 })

@@ -12,13 +12,13 @@ export interface DashboardBed {
   readonly nameserver: string
 }
 
-export function useDashboard() {
+export function useDashboard(launch: () => Promise<Browser> = launchBrowser) {
   const fixtures = useFixtures()
   const { also, context, daemon } = fixtures
   let browser: Browser
   let current: DashboardBed
   before(async () => {
-    browser = await launchBrowser()
+    browser = await launch()
   })
   after(() => browser.close())
   beforeEach(async () => {

@@ -1,41 +1,60 @@
 import assert from 'node:assert/strict'
 import { fc } from '../../../../test/helpers/fast-check.ts'
 import { Random, SEED } from '../../../../test/helpers/random.ts'
-import { type Counts, estimateP95, mergeSlots } from '../../src/http/dashboard/counts.ts'
+import { type Counts, estimateP95 } from '../../src/http/dashboard/counts.ts'
 import { Series } from '../../src/http/dashboard/series.ts'
-import type { MethodMetrics } from '../../src/services/metrics.ts'
-import type { CallSlot } from '../../src/services/recent-calls.ts'
+import type { Figures } from '../../src/http/dashboard/views.ts'
+import { type CallSlot, MAX_CALL_SLOTS } from '../../src/services/recent-calls.ts'
 
 /** Creates counts in which all calls take 0.5 to 1 ms. */
 const counts = (calls: number, failed = 0): Counts => ({
   calls,
   failed,
   inFlight: 0,
+  overdue: 0,
   buckets: [0, calls],
   errors: new Map(),
 })
 
+/** A series that also gets the last calls, as a daemon reports them. Each reading's new calls are made at its time. */
+class PolledSeries extends Series {
+  readonly #slots: CallSlot[] = []
+  #last = counts(0)
+
+  override add(time: number, total: Counts): Figures {
+    if (total.calls < this.#last.calls) {
+      this.#slots.length = 0
+      this.#last = counts(0)
+    }
+    const calls = total.calls - this.#last.calls
+    if (calls > 0) this.#slots.push([time, calls, total.failed - this.#last.failed])
+    this.#last = total
+    const slots = this.#slots.slice(-MAX_CALL_SLOTS).map(([at, ...rest]): CallSlot => [time - at, ...rest])
+    return super.add(time, total, slots)
+  }
+}
+
 describe("the dashboard's statistics", () => {
-  it('cover the last ten seconds; for an idle instance, the error rate comes from earlier calls or the totals', () => {
-    const series = new Series()
+  it('cover the last ten seconds; for an idle instance, the error rate comes from earlier calls', () => {
+    const series = new PolledSeries()
     const at = (second: number, calls: number, failed: number): unknown[] => {
       const { rate, errors, period } = series.add(second * 1000, counts(calls, failed))
       return [rate, errors, period]
     }
-    assert.deepEqual(at(0, 1000, 10), [null, 0.01, 'start'])
-    assert.deepEqual(at(5, 1050, 35), [10, 0.5, 'recent'])
+    assert.deepEqual(at(0, 1000, 10), [null, 0.01, 'recent'])
+    assert.deepEqual(at(5, 1050, 35), [10, 35 / 1050, 'recent'])
     assert.deepEqual(at(10, 1100, 35), [10, 0.25, 'recent'])
     assert.deepEqual(at(15, 1100, 35), [5, 0.25, 'recent'])
     assert.deepEqual(at(20, 1100, 35), [0, 0.25, 'earlier'])
     assert.deepEqual(at(400, 1100, 35), [0, 0.25, 'earlier'])
-    assert.deepEqual(at(401, 2, 2), [null, 1, 'start'], 'the counters have restarted')
+    assert.deepEqual(at(401, 2, 2), [null, 1, 'recent'], 'the counters have restarted')
   })
 
   it('keep the error share of the last calls through any pause, however the calls were spread', async () => {
     const burst = fc.array(fc.tuple(fc.nat(50), fc.nat(50)), { minLength: 1, maxLength: 30 })
     await fc.assert(
       fc.property(burst, fc.boolean(), (seconds, hasLastFailed) => {
-        const series = new Series()
+        const series = new PolledSeries()
         let total = counts(0)
         series.add(0, total)
         const steps = [...seconds, hasLastFailed ? [0, 1] : [1, 0]]
@@ -56,15 +75,15 @@ describe("the dashboard's statistics", () => {
   })
 
   it('do not take the calls of a time without polls for the last ten seconds', () => {
-    const series = new Series()
+    const series = new PolledSeries()
     series.add(0, counts(10))
     series.interrupt(1000)
-    const { errors, period } = series.add(3_600_000, counts(1010, 10))
-    assert.deepEqual([errors, period], [0.01, 'unpolled'])
+    const { rate, p95Period, unpolledSince } = series.add(3_600_000, counts(1010, 10))
+    assert.deepEqual([rate, p95Period, unpolledSince], [null, 'unpolled', 3600])
   })
 
   it('keep five minutes of history, including gaps', () => {
-    const series = new Series()
+    const series = new PolledSeries()
     for (let second = 0; second <= 900; second++) {
       if (second === 800) series.interrupt(second * 1000)
       series.add(second * 1000, counts(3 * second))
@@ -86,7 +105,7 @@ describe("the dashboard's statistics", () => {
 
 describe('the most frequent error of an instance', () => {
   it('is computed over the last ten seconds, not from the latest sample or the totals', () => {
-    const series = new Series()
+    const series = new PolledSeries()
     const read = (seconds: number, first: number, second: number): string => {
       const errors = new Map(Object.entries({ 'Error E0': first, 'Error E1': second }))
       series.add(1000 * seconds, { ...counts(first + second, first + second), errors })
@@ -102,8 +121,9 @@ describe('the most frequent error of an instance', () => {
 describe("the verdict on an instance's calls", () => {
   /** Returns the verdict after each second. Before them, the instance has served 1,000 calls well. */
   function judgeSeconds(seconds: readonly (readonly [calls: number, failed: number])[], interval = 1000) {
-    const series = new Series()
+    const series = new PolledSeries()
     let total = counts(1000)
+    series.add(-60_000, total)
     series.add(0, total)
     return seconds.map(([calls, failed], index) => {
       total = counts(total.calls + calls, total.failed + failed)
@@ -138,10 +158,5 @@ describe("the verdict on an instance's calls", () => {
     const slots = [5, 4, 3, 2, 1].map((minutes): CallSlot => [60_000 * minutes, 1, 1])
     const { calls, age } = series.add(0, counts(100_000, 5), slots)
     assert.deepEqual([series.verdict, calls, age], ['failing', 1, 60])
-  })
-
-  it('ignores malformed reports of recent calls', () => {
-    for (const recent of [undefined, 'x', [null], [[1, 2]], [[1, 2, -1]], new Array(11).fill([1, 1, 1])])
-      assert.equal(mergeSlots([{ recent } as MethodMetrics]), null)
   })
 })

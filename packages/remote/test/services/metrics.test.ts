@@ -2,6 +2,8 @@ import assert from 'node:assert/strict'
 import { until } from '../../../../test/helpers/until.ts'
 import {
   type CallLogEntry,
+  CODES,
+  call,
   callLog,
   Echo,
   invoke,
@@ -9,7 +11,7 @@ import {
   prometheusText,
   RemoteError,
 } from '../../src/index.ts'
-import { useFixtures } from '../helpers/fixtures.ts'
+import { forceTimeout, useFixtures } from '../helpers/fixtures.ts'
 
 describe('daemon metrics and logs', () => {
   const { daemon: start, context } = useFixtures()
@@ -74,5 +76,23 @@ describe('daemon metrics and logs', () => {
       ],
     )
     assert.equal(entries[0]?.correlationId, correlationId)
+  })
+
+  it('count a call that runs past its timeout once, as failed, before its method returns', async () => {
+    const gate = Promise.withResolvers<void>()
+    const daemon = await start({ metrics: true })
+    daemon.provide('com.foo.stock', { wait: () => gate.promise })
+    const stock = context().connect<{ wait(): void }>(daemon.address, 'com.foo.stock')
+    const read = () => daemon.metrics().find(({ method }) => method === 'wait')
+
+    await forceTimeout(
+      (timeout) => call(stock, { timeout }).wait(),
+      () => read()?.inFlight === 1,
+    )
+    await until(() => read()?.errors[CODES.TIMEOUT] === read()?.calls && read()?.calls !== 0)
+    const calls = read()?.calls
+    gate.resolve()
+    await until(() => read()?.inFlight === 0)
+    assert.deepEqual([read()?.calls, read()?.errors], [calls, { [CODES.TIMEOUT]: calls }])
   })
 })

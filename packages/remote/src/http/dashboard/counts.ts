@@ -1,46 +1,46 @@
 // Arithmetic on the counters of metrics.
 
 import { LATENCY_BUCKETS, type MethodMetrics } from '../../services/metrics.ts'
-import { type CallSlot, MAX_CALL_SLOTS } from '../../services/recent-calls.ts'
+import type { CallSlot } from '../../services/recent-calls.ts'
 import { truncate } from './offered-tables.ts'
 
-/** The summed counters of several methods. */
+/** The summed counters of several methods. Calls with invalid arguments count only in `buckets`. */
 export interface Counts {
   readonly calls: number
   readonly failed: number
   readonly inFlight: number
+  /** How many of the calls in flight have timed out. */
+  readonly overdue: number
   readonly buckets: readonly number[]
   /** The failed calls, by the class and code of their error. */
   readonly errors: ReadonlyMap<string, number>
 }
+
+/** The class and code of the error for invalid arguments. */
+const INVALID_LABEL = 'BadRequest'
 
 export function sumCounts(methods: readonly MethodMetrics[]): Counts {
   const sum = {
     calls: 0,
     failed: 0,
     inFlight: 0,
+    overdue: 0,
     buckets: new Array<number>(LATENCY_BUCKETS.length + 1).fill(0),
     errors: sumErrors(methods),
   }
-  for (const { calls, errors, inFlight, buckets } of methods) {
-    sum.calls += calls
+  for (const { calls, errors, inFlight, overdue = 0, invalid = 0, buckets } of methods) {
+    sum.calls += calls - invalid
+    sum.failed += Object.values(errors).reduce((total, count) => total + count, 0) - invalid
     sum.inFlight += inFlight
-    for (const count of Object.values(errors)) sum.failed += count
+    sum.overdue += overdue
     sum.buckets = sum.buckets.map((count, index) => count + (buckets[index] ?? 0))
   }
   return sum
 }
 
-/** Returns the recent calls of several methods, oldest first; null unless their daemon reports them. */
-export function mergeSlots(methods: readonly MethodMetrics[]): CallSlot[] | null {
-  if (!methods.every(({ recent }) => isSlotList(recent))) return null
+/** Returns the recent calls of several methods, oldest first. */
+export function mergeSlots(methods: readonly MethodMetrics[]): CallSlot[] {
   return methods.flatMap(({ recent = [] }) => recent).sort(([one], [other]) => other - one)
-}
-
-function isSlotList(value: unknown): boolean {
-  const isSlot = (slot: unknown): boolean =>
-    Array.isArray(slot) && slot.length === 3 && slot.every((each) => Number.isFinite(each) && each >= 0)
-  return Array.isArray(value) && value.length <= MAX_CALL_SLOTS && value.every(isSlot)
 }
 
 function sumErrors(methods: readonly MethodMetrics[]): Counts['errors'] {
@@ -49,6 +49,8 @@ function sumErrors(methods: readonly MethodMetrics[]): Counts['errors'] {
     const label = truncate(`${name} ${code}`.trim())
     totals.set(label, (totals.get(label) ?? 0) + count)
   }
+  const invalid = methods.reduce((sum, each) => sum + (each.invalid ?? 0), 0)
+  if (invalid > 0) totals.set(INVALID_LABEL, (totals.get(INVALID_LABEL) ?? 0) - invalid)
   return totals
 }
 
@@ -64,6 +66,7 @@ export function subtractCounts(laterCounts: Counts, earlierCounts: Counts): Coun
     calls: laterCounts.calls - earlierCounts.calls,
     failed: laterCounts.failed - earlierCounts.failed,
     inFlight: laterCounts.inFlight,
+    overdue: laterCounts.overdue,
     buckets: laterCounts.buckets.map((count, index) => count - (earlierCounts.buckets[index] ?? 0)),
     errors: new Map(
       [...laterCounts.errors].map(([label, count]) => [

@@ -6,7 +6,13 @@ import { TABLES, type TablesApi } from '../../services/tables.ts'
 import type { HandshakeQueue } from '../handshake-queue.ts'
 import { connectToInstance, type ProbeResult, Prober } from '../probe.ts'
 import { mergeSlots, sumCounts } from './counts.ts'
-import { describeFailures, describeTableProblems, NOTES_AFTER_LEAVING } from './notes.ts'
+import {
+  describeFailures,
+  describeLostInterfaces,
+  describeOverdueCalls,
+  describeTableProblems,
+  NOTES_AFTER_LEAVING,
+} from './notes.ts'
 import { type OfferedTable, truncate } from './offered-tables.ts'
 import { Outage } from './outage.ts'
 import { Restarts } from './restarts.ts'
@@ -43,6 +49,8 @@ export class Instance {
    * instance would be too expensive.
    */
   detailedUntil = 0
+  /** The interfaces of an unregistered instance that no other instance provides. The monitor sets this. */
+  lostInterfaces: readonly string[] = []
   readonly #exposure: Exposure
   readonly #methodSeries = new Map<string, Series>()
   readonly #outage = new Outage()
@@ -51,6 +59,8 @@ export class Instance {
   #record: NameRecord
   #prober: Prober | null = null
   #lastProbe: ProbeResult | null = null
+  /** Whether the instance was a problem when polling stopped. It counts as one until it has been checked again. */
+  #wasProblem = false
   /**
    * Incremented whenever the instance is paused, restarts or is unregistered. A reply is ignored if this
    * number has changed since its request was sent.
@@ -67,17 +77,19 @@ export class Instance {
     return this.#record
   }
 
-  /** Applies a changed or newly registered record. It `isLive` unless it is from the nameserver's first list. */
-  update(record: NameRecord, { isLive }: { isLive: boolean }): void {
+  /** Applies a changed or newly registered record. */
+  update(record: NameRecord): void {
     const wasClean = this.state === 'gone'
     if (record.boot !== this.#record.boot || this.unregisteredAt !== null) {
+      if (wasClean) this.#tablePoller.clear()
       this.pause()
+      this.#wasProblem = false
       this.#outage.record(null, 0)
     }
     if (record.boot !== this.#record.boot) {
       for (const each of this.#allSeries()) each.restart(performance.now())
       this.methods = []
-      this.#restarts.add(record.boot, { isLive, wasClean })
+      this.#restarts.add(record.boot, { wasClean })
     }
     if (serialiseProberInputs(record) !== serialiseProberInputs(this.#record)) this.#prober = null
     this.#record = record
@@ -89,6 +101,7 @@ export class Instance {
    * the instance restarts or registers again.
    */
   pause(): void {
+    this.#wasProblem = this.isProblem
     this.#interrupt()
     this.#lastProbe = null
     this.#outage.pause()
@@ -98,8 +111,6 @@ export class Instance {
   markUnregistered(): void {
     this.#interrupt()
     this.unregisteredAt = performance.now()
-    // The tabs of an instance that may have crashed stay, and report its rows as missing
-    if (this.state === 'gone') this.#tablePoller.clear()
   }
 
   #interrupt(): void {
@@ -150,6 +161,7 @@ export class Instance {
     else this.#tablePoller.interrupt()
     if (result.methods) this.#recordMetrics(result.methods)
     else for (const each of this.#allSeries()) each.interrupt(performance.now())
+    if (this.state !== 'checking') this.#wasProblem = false
   }
 
   #recordMetrics(metrics: readonly MethodMetrics[]): void {
@@ -209,7 +221,8 @@ export class Instance {
 
   /** The latest tables. Their rows must not be shown while there is a {@link tablesGap}. */
   get tables(): readonly OfferedTable[] {
-    return this.#tablePoller.tables
+    // If an instance that has left is a problem, its tabs stay, and report its rows as missing
+    return this.state === 'gone' && !this.isProblem ? [] : this.#tablePoller.tables
   }
 
   /** Why the rows of the tables are not current; null if they are. */
@@ -228,12 +241,8 @@ export class Instance {
     if (this.unregisteredAt !== null) return this.#stateAfterLeaving(this.unregisteredAt)
     if (up !== true) return up === null ? 'unknown' : 'checking'
 
-    const { verdict, figures } = this.series
-    if (verdict === 'failing') return 'failing'
-    if (describeTableProblems(this.#tablePoller).length > 0) return 'warning'
-    if (verdict !== 'unknown') return 'up'
-    // If the instance has calls, its second reading decides
-    return figures?.rate === null ? 'checking' : 'unknown'
+    if (this.series.verdict === 'failing') return 'failing'
+    return describeTableProblems(this.#tablePoller).length > 0 ? 'warning' : 'up'
   }
 
   #stateAfterLeaving(leftAt: number): keyof typeof NOTES_AFTER_LEAVING {
@@ -253,7 +262,10 @@ export class Instance {
 
   /** Whether the page's badge counts the instance. One that merely cannot be judged is not a problem. */
   get isProblem(): boolean {
-    return PROBLEM_STATES.includes(this.state) || (this.state === 'unknown' && this.unregisteredAt !== null)
+    const { state } = this
+    if (state === 'gone') return this.lostInterfaces.length > 0
+    if (state === 'unknown') return this.unregisteredAt !== null
+    return state === 'checking' ? this.#wasProblem : PROBLEM_STATES.includes(state)
   }
 
   get uptime(): number | null {
@@ -261,15 +273,21 @@ export class Instance {
   }
 
   get restartNote(): string {
-    return this.#restarts.note
+    return this.#restarts.describe({ hasStopped: this.state === 'down' || this.unregisteredAt !== null })
   }
 
   /** A sentence that explains the state, or why there are no metrics. */
   get note(): string {
+    if (this.state === 'gone' && this.isProblem) return describeLostInterfaces(this.lostInterfaces)
     if (this.unregisteredAt !== null) return NOTES_AFTER_LEAVING[this.#stateAfterLeaving(this.unregisteredAt)]
     const reason = truncate(this.#lastProbe?.reason ?? '')
     if (!this.#lastProbe?.up) return reason
-    const notes = [describeFailures(this.series), ...describeTableProblems(this.#tablePoller), reason]
+    const notes = [
+      describeOverdueCalls(this.series.figures ? this.methods : []),
+      describeFailures(this.series),
+      ...describeTableProblems(this.#tablePoller),
+      reason,
+    ]
     return notes.filter((each) => each !== '').join('. ')
   }
 }

@@ -1,5 +1,7 @@
 // The sentences that explain the state of an instance.
 
+import type { MethodMetrics } from '../../services/metrics.ts'
+import { truncate } from './offered-tables.ts'
 import type { Series } from './series.ts'
 import type { TablePoller } from './table-poller.ts'
 
@@ -14,10 +16,25 @@ export function describeFailures({ figures, verdict }: Series): string {
   if (figures === null || verdict === 'healthy') return ''
   const { calls, failed } = figures
   const failures = `${failed} of ${calls} ${calls === 1 ? 'call' : 'calls'} failed`
-  if (verdict === 'tooFew') return `${failures}, which may be chance`
-  if (verdict === 'unknown')
-    return `${failures} while it was not polled. Its next calls will show whether it still fails`
-  return failures
+  return verdict === 'tooFew' ? `${failures}, which may be chance` : failures
+}
+
+/** Names the method with the most calls that still run after their timeouts; empty if there are none. */
+export function describeOverdueCalls(methods: readonly MethodMetrics[]): string {
+  const hanging = methods.filter(({ overdue = 0 }) => overdue > 0)
+  const [worst] = hanging.sort((one, other) => (other.overdue ?? 0) - (one.overdue ?? 0))
+  if (!worst) return ''
+
+  const name = truncate(`${worst.interface} ${worst.method}`.trim())
+  const others = hanging.length > 1 ? '. Other methods have such calls, too' : ''
+  return worst.overdue === 1
+    ? `1 call of ${name} has timed out, and still runs${others}`
+    : `${worst.overdue} calls of ${name} have timed out, and still run${others}`
+}
+
+/** Returns the note of an instance that is gone, and that was the last to provide these interfaces. */
+export function describeLostInterfaces(names: readonly string[]): string {
+  return `${NOTES_AFTER_LEAVING.gone}, and no other instance provides ${truncate(names.join(', '))}`
 }
 
 export function describeTableProblems({ tables, isCurrent, problem }: TablePoller): string[] {

@@ -17,13 +17,12 @@ export class Restarts {
   /**
    * Records that a new process has the instance's name.
    *
-   * @param how.isLive - Whether the gateway has seen the record change, so that the start was just now.
    * @param how.wasClean - Whether the gateway has seen the earlier process unregister.
    */
-  add(boot: string, { isLive, wasClean }: { isLive: boolean; wasClean: boolean }): void {
+  add(boot: string, { wasClean }: { wasClean: boolean }): void {
     const { count = 0, mayHaveCrashed = false } = this.#current ?? {}
     const seenAt = Date.now()
-    this.#startedAt = readStartTime(boot) ?? (isLive ? seenAt : null)
+    this.#startedAt = readStartTime(boot)
     this.#latest = { seenAt, count: count + 1, mayHaveCrashed: mayHaveCrashed || !wasClean }
   }
 
@@ -36,10 +35,16 @@ export class Restarts {
     return this.#startedAt === null ? null : Math.max(0, (Date.now() - this.#startedAt) / 1000)
   }
 
-  /** A sentence about recent restarts, or an empty string. */
-  get note(): string {
+  /** Returns a sentence about recent restarts, or an empty string. */
+  describe({ hasStopped }: { hasStopped: boolean }): string {
     if (!this.#current) return ''
     const { count, mayHaveCrashed } = this.#current
+    // A restart is not why the instance has stopped now. Only earlier crashes are still of interest
+    if (hasStopped)
+      return mayHaveCrashed
+        ? `Before this, it may have crashed ${count > 1 ? `up to ${count} times` : 'once'}`
+        : ''
+
     const times = count > 1 ? ` ${count} times` : ''
     const age = this.uptime === null ? '' : `${count > 1 ? ', last' : ''} ${formatSpan(this.uptime)} ago`
     return `It restarted${times}${age}, ${mayHaveCrashed ? 'and may have crashed' : 'after a clean stop'}`

@@ -1,6 +1,6 @@
 import type { CallSlot } from '../../services/recent-calls.ts'
 import { type Counts, estimateP95, findTopError, subtractCounts } from './counts.ts'
-import { addExcess, judge, judgeUnordered, type Verdict } from './verdict.ts'
+import { addExcess, judge, type Verdict } from './verdict.ts'
 import type { Figures, Point } from './views.ts'
 
 /** The length of the sliding window over which rates, error shares and percentiles are computed. */
@@ -13,11 +13,11 @@ interface Reading {
   readonly counts: Counts
 }
 
-/** The calls from which the percentile is computed, and the error share unless the daemon reports its last calls. */
+/** The calls from which the percentile and the most frequent error are computed. */
 interface Period {
   readonly counts: Counts
   /** What the figures call this period once no call is recent. */
-  readonly name: Figures['period']
+  readonly name: Figures['p95Period']
 }
 
 /** Like a {@link Point}, but the first element is a timestamp instead of an age. */
@@ -39,8 +39,9 @@ export class Series {
    * the last few calls alone, so a pause would change the instance's state.
    */
   #period: Period | undefined
-  /** The time of the last reading that had further calls. */
-  #lastCallSeenAt = 0
+  #lastReadingAt = 0
+  /** The start of the latest period that is `unpolled`. */
+  #unpolledFrom = 0
   /** See {@link addExcess}. */
   #excess = 0
   #samples: Sample[] = []
@@ -54,9 +55,7 @@ export class Series {
   /** Whether the calls that the figures cover are failing; null while there are no figures. */
   get verdict(): Verdict | null {
     if (!this.#figures || !this.#lastCounts) return null
-    const { period } = this.#figures
-    const isOrdered = period === 'recent' || period === 'earlier'
-    return (isOrdered ? judge : judgeUnordered)(this.#figures, this.#lastCounts, this.#excess)
+    return judge(this.#figures, this.#lastCounts, this.#excess)
   }
 
   /** The class and code of the most frequent error among the calls that the figures cover, if it is known. */
@@ -71,17 +70,18 @@ export class Series {
   /**
    * Adds a reading, and returns the new figures.
    *
-   * @param slots - The last calls, oldest first, if the daemon reports them. The error share then does not
-   *   depend on when the gateway has polled.
+   * @param slots - The last calls, oldest first. The error share is from these, so it does not depend on when
+   *   the gateway has polled.
    */
-  add(time: number, counts: Counts, slots: readonly CallSlot[] | null = null): Figures {
+  add(time: number, counts: Counts, slots: readonly CallSlot[]): Figures {
     if (this.#lastCounts && counts.calls < this.#lastCounts.calls) this.restart(time)
     while ((this.#window[1]?.time ?? time) <= time - WINDOW_MS) this.#window.shift()
     const period = this.#choosePeriod(counts)
     if (period !== this.#period) {
       this.#excess = this.#computeExcess(counts, slots)
-      this.#lastCallSeenAt = time
+      if (period.name === 'unpolled') this.#unpolledFrom = this.#lastReadingAt
     }
+    this.#lastReadingAt = time
     const [baseline] = this.#window
     this.#window.push({ time, counts })
     this.#lastCounts = counts
@@ -92,19 +92,16 @@ export class Series {
     const rates =
       recent && seconds > 0 ? { calls: recent.calls / seconds, failed: recent.failed / seconds } : null
     const p95Period = recent?.calls ? 'recent' : period.name
-    const last = (slots && sumLastSlots(slots)) ?? {
-      calls: period.counts.calls,
-      failed: period.counts.failed,
-      period: p95Period,
-      age: (time - this.#lastCallSeenAt) / 1000,
-    }
+    const last = sumLastSlots(slots)
     this.#figures = {
       rate: rates?.calls ?? null,
       failureRate: rates?.failed ?? null,
       inFlight: counts.inFlight,
+      overdue: counts.overdue,
       errors: last.calls > 0 ? last.failed / last.calls : null,
       p95: estimateP95(period.counts),
       p95Period,
+      unpolledSince: (time - this.#unpolledFrom) / 1000,
       ...last,
     }
 
@@ -115,11 +112,11 @@ export class Series {
     return this.#figures
   }
 
-  #computeExcess(counts: Counts, slots: readonly CallSlot[] | null): number {
+  #computeExcess(counts: Counts, slots: readonly CallSlot[]): number {
     const added = this.#lastCounts ? subtractCounts(counts, this.#lastCounts) : counts
     if (this.#window.length > 0 || added.failed === added.calls) return addExcess(this.#excess, added)
     // The sum of a time without polls may include an outage that is long over
-    return (slots ?? []).reduce((excess, [, calls, failed]) => addExcess(excess, { calls, failed }), 0)
+    return slots.reduce((excess, [, calls, failed]) => addExcess(excess, { calls, failed }), 0)
   }
 
   #choosePeriod(counts: Counts): Period {
@@ -172,12 +169,9 @@ export class Series {
   }
 }
 
-/** Sums the window that ends with the last call. Returns null if there was no call. */
-function sumLastSlots(
-  slots: readonly CallSlot[],
-): Pick<Figures, 'calls' | 'failed' | 'period' | 'age'> | null {
-  const lastAge = slots.at(-1)?.[0]
-  if (lastAge === undefined) return null
+/** Sums the window that ends with the last call. */
+function sumLastSlots(slots: readonly CallSlot[]): Pick<Figures, 'calls' | 'failed' | 'period' | 'age'> {
+  const lastAge = slots.at(-1)?.[0] ?? 0
   const window = slots.filter(([age]) => age < lastAge + WINDOW_MS)
   return {
     calls: window.reduce((sum, [, calls]) => sum + calls, 0),

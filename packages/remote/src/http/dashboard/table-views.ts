@@ -8,7 +8,8 @@ export function listTableTitles(instances: readonly InstanceStatus[]): Summary['
   const problems = new Map<string, number>()
   for (const { tables, tablesGap } of instances)
     for (const each of tables) {
-      const count = tablesGap ? Number(tablesGap.isProblem) : each.problems
+      // While the gateway waits for new rows, as after a pause, the last problems still count
+      const count = tablesGap?.isProblem ? 1 : each.problems
       problems.set(each.title, (problems.get(each.title) ?? 0) + count)
     }
   return [...problems]

@@ -3,8 +3,8 @@
 
 import { FAILING_RATIO } from '../../services/failure-watch.ts'
 
-/** `tooFew` has a high share of failures, which may be chance. With `unknown`, their times are not known. */
-export type Verdict = 'healthy' | 'tooFew' | 'failing' | 'unknown'
+/** `tooFew` has a high share of failures, which may be chance. */
+export type Verdict = 'healthy' | 'tooFew' | 'failing'
 
 export interface Outcomes {
   readonly calls: number
@@ -29,11 +29,4 @@ export function judge(last: Outcomes, total: Outcomes, excess: number): Verdict 
   if (last.calls === 0 || last.failed / last.calls < FAILING_RATIO) return 'healthy'
   const isSignificant = Math.max(excess, addExcess(0, last)) >= SIGNIFICANT_EXCESS
   return isSignificant || 2 * total.failed >= total.calls ? 'failing' : 'tooFew'
-}
-
-/** Judges the calls of a long time, whose order is not known. */
-export function judgeUnordered(outcomes: Outcomes, total: Outcomes, excess: number): Verdict {
-  const verdict = judge(outcomes, total, excess)
-  if (outcomes.failed === outcomes.calls) return verdict
-  return verdict === 'failing' || outcomes.failed > SIGNIFICANT_EXCESS ? 'unknown' : verdict
 }

@@ -18,22 +18,28 @@ export interface Figures {
   /** Failed calls per second. */
   failureRate: number | null
   inFlight: number
+  /** How many of the calls in flight have timed out. */
+  overdue: number
   /** The share of failed calls in the period, from 0 to 1. */
   errors: number | null
   /** The 95th percentile of the call durations, in seconds. */
   p95: number | null
-  /** The period that `p95` covers. Daemons do not report the durations of their last calls, so it can be longer. */
-  p95Period: Figures['period']
+  /**
+   * The period that `p95` covers. Daemons do not report the durations of their last calls. So if the gateway did not
+   * poll during those calls, it is the whole time for which the instance was `unpolled`, or since its `start`.
+   */
+  p95Period: Figures['period'] | 'unpolled' | 'start'
+  /** If `p95Period` is `unpolled`, the seconds since it began. */
+  unpolledSince: number
   /** The number of calls in the period. */
   calls: number
   failed: number
   /**
-   * The period that the figures cover. Normally it is the ten seconds up to the last call, which are `recent` if that
-   * call was in the last ten seconds, and otherwise `earlier`. If the time of that call is not known, the
-   * period is the whole time for which the instance was `unpolled`, or since its `start`.
+   * The figures cover the ten seconds up to the last call. These are `recent` if that call was in the last ten
+   * seconds, and otherwise `earlier`.
    */
-  period: 'recent' | 'earlier' | 'unpolled' | 'start'
-  /** The seconds since the last call. For the periods `unpolled` and `start`, it is a lower bound. */
+  period: 'recent' | 'earlier'
+  /** The seconds since the last call. */
   age: number
 }
 
@@ -83,6 +89,8 @@ export interface InstanceRow {
   addresses: string[]
   tags: string[]
   state: State
+  /** Whether the instance counts as a problem, which depends on more than its state. */
+  isProblem: boolean
   /** A sentence that explains the state, or why there are no figures. */
   note: string
   down: DownSince | null
@@ -118,8 +126,10 @@ export interface Summary {
   /** Whether at least one nameserver replied to the last health check. */
   hasNameserver: boolean
   states: Record<State, number>
-  /** The number of instances that are in one of the `PROBLEM_STATES`, or may have crashed. */
+  /** The number of instances that are in one of the `PROBLEM_STATES`, may have crashed, or are missed. */
   instanceProblems: number
+  /** The number of instances that are missed: they are gone, and no other provides one of their interfaces. */
+  missed: number
   /** The number of nameservers in one of the `PROBLEM_STATES`. */
   nameserverProblems: number
   rate: number

@@ -19,7 +19,15 @@ import {
   transportContestants,
   withEncryption,
 } from './contestants.ts'
-import { ALL_ROWS, CALL_ROWS, COST_ROWS, LOAD_ROWS, MAIN_ROWS, type Measurement } from './measurements.ts'
+import {
+  ALL_ROWS,
+  CALL_ROWS,
+  COST_ROWS,
+  LOAD_ROWS,
+  MAIN_ROWS,
+  type Measurement,
+  TRANSPORT_ROWS,
+} from './measurements.ts'
 import { DEADLINE_MS, OVERLOAD_FACTOR } from './overload.ts'
 import { comparePyro } from './pyro.ts'
 import { writeKeys } from './security.ts'
@@ -57,6 +65,12 @@ function measureRows(all: Contestants, rows: Record<string, Measurement>): Promi
     const compare = () => compareRates(listStarters(all, title), row)
     return row.keepsCoresAwake ? withBusyLoops('idle', compare) : compare()
   })
+}
+
+function measureTransports(): Promise<string> {
+  const all = { direct: peerProgram('czmq-remote'), libzmq: peerProgram('remote-libzmq') }
+  const layout = { title: 'per second', peers: ['libzmq'], showsCpu: true }
+  return tabulate(layout, TRANSPORT_ROWS, (row, title) => compareRates(listStarters(all, title), row))
 }
 
 async function measureOverloads(): Promise<string> {
@@ -97,6 +111,7 @@ await runCommand({
     encrypted: async () => measureRows(await encrypt(libraryContestants()), MAIN_ROWS),
     'encrypted-loads': async () => measureRows(await encrypt(libraryContestants()), LOAD_ROWS),
     plain: () => measureRows(libraryContestants(), CALL_ROWS),
+    transports: measureTransports,
     overload: measureOverloads,
     'encrypted-all': async () =>
       measureRows(await encrypt({ ...transportContestants(), ...libraryContestants() }), ALL_ROWS),

@@ -51,6 +51,10 @@ function batches(client: Client): Work {
 
 const sequential = withClient((client) => inFlight(1, (index) => client.add(index, 1)), CALL_PLAN)
 
+const streamItems = withClient(
+  (client) => client.stream && (async (count) => check(await client.stream?.(count), count)),
+)
+
 const attachments = withClient(
   (client) => {
     const bytes = new Uint8Array(MIB).fill(1)
@@ -109,12 +113,13 @@ export const CALL_ROWS: Record<string, Measurement> = {
 export const MAIN_ROWS: Record<string, Measurement> = {
   'sequential calls, cores kept awake': { ...sequential, keepsCoresAwake: true },
   ...CALL_ROWS,
-  'stream items': withClient(
-    (client) => client.stream && (async (count) => check(await client.stream?.(count), count)),
-  ),
+  'stream items': streamItems,
   'attachments of 1 MiB, 8 in flight': attachments,
   'connecting and a first call': connecting,
 }
+
+/** The rows that compare direct sockets with libzmq. */
+export const TRANSPORT_ROWS: Record<string, Measurement> = { ...CALL_ROWS, 'stream items': streamItems }
 
 /** The rows whose system calls are counted. */
 export const COST_ROWS: Record<string, Measurement> = {

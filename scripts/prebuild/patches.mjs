@@ -1,7 +1,7 @@
 // Our changes to the libraries: packages/native/patches/<source>/*.patch. The first line of a patch describes
-// it for users.
+// it for users. The files that we add to libzmq are not in patches, but in packages/native/libzmq.
 
-import { readdirSync, readFileSync, rmSync } from 'node:fs'
+import { globSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { basename, dirname, join, sep } from 'node:path'
 import { run, SetupError } from '../setup/machine.mjs'
 
@@ -14,6 +14,20 @@ import { run, SetupError } from '../setup/machine.mjs'
  */
 
 export const PATCH_FOLDER = 'packages/native/patches'
+const ADDED_FOLDER = 'packages/native/libzmq'
+
+/**
+ * Returns our own C++ files, which the build copies to libzmq's folder `src`.
+ *
+ * @param {Machine} machine
+ * @returns {{ path: string, text: string }[]} with paths relative to the project
+ */
+export function readAddedFiles({ project }) {
+  return globSync('*.[ch]pp', { cwd: join(project, ADDED_FOLDER) })
+    .sort()
+    .map((name) => `${ADDED_FOLDER}/${name}`)
+    .map((path) => ({ path, text: readFileSync(join(project, path), 'utf8') }))
+}
 
 /**
  * @param {Machine} machine

@@ -48,7 +48,9 @@ extern "C" {
 //  Set: the mode for the endpoints that unbind and disconnect end. The other connections keep theirs.
 #define ZMQ_CZMQ_ENDING_MODE 0x637a0a
 
-//  The program has chosen the linger. With any other mode, a loss is reported.
+//  The program has chosen a linger of -1. With the next mode, -1 is the default, which exit may limit.
+#define ZMQ_CZMQ_MODE_UNLIMITED (-1)
+//  The program has chosen the linger. The modes above 0 are for a linger that czmq has chosen, whose end is reported.
 #define ZMQ_CZMQ_MODE_CHOSEN 0
 //  A failed attempt to connect ends the wait.
 #define ZMQ_CZMQ_MODE_LEAVES_ABSENT_PEER 1
@@ -63,9 +65,11 @@ extern "C" {
 #define ZMQ_CZMQ_FORGIVE 0x637a22
 //  Do: forgives, and discards all messages at the close, also those of earlier disconnects.
 #define ZMQ_CZMQ_ABANDON 0x637a23
-//  Do: records that a call waits for delivery, and will report the next loss.
+//  Set: records that a call waits for delivery, and will report the next loss. The value is the least time for which
+//  a publisher then waits for a subscriber without progress, in milliseconds; -1 means no limit.
 #define ZMQ_CZMQ_AWAIT_DELIVERY 0x637a24
-//  Do: keeps the connections after the close until their peers have read everything, whatever the linger.
+//  Set: keeps the connections after the close until their peers have read everything, whatever the linger. Exit waits
+//  for them only until this many milliseconds after the close; -1 means no limit.
 #define ZMQ_CZMQ_PROMISE_DELIVERY 0x637a25
 //  Do: asks the I/O threads whether the peers' systems have all messages. Only in the state UNASKED.
 #define ZMQ_CZMQ_ASK_DELIVERY 0x637a26
@@ -95,13 +99,23 @@ extern "C" {
 //  Any loss after the close fails the process, too.
 #define ZMQ_CZMQ_DUTY_MUST_DELIVER 3
 
+//  How long a connection is to be kept after its socket has ended it.
+typedef struct {
+    int linger;                         //  The milliseconds that are left, -1, or PROMISED_LINGER
+    int mode;
+    int socket_type;
+    int promise_limit;                  //  The value of PROMISE_DELIVERY
+    int stall_limit;                    //  The milliseconds that a publisher waits without progress, or 0 for no limit
+    int is_expendable;                  //  Whether it may leave this subscriber with unsent bytes
+} zmq_linger_terms_t;
+//  The `linger` after PROMISE_DELIVERY.
+#define ZMQ_CZMQ_PROMISED_LINGER (-2)
+
 //  An I/O thread offers each connection that ends with a linger. The handler returns 1 if it takes the descriptor.
 //  If messages are under way, it gets an account, and must settle that once. `name` is "a Push to ADDRESS".
 //  Windows lacks this function.
-typedef int zmq_linger_fn (int fd, int linger, int socket_type, int is_default_linger, void *account, const char *name);
+typedef int zmq_linger_fn (int fd, const zmq_linger_terms_t *terms, void *account, const char *name);
 ZMQ_CZMQ_EXPORT void zmq_set_linger_handler (zmq_linger_fn *handler);
-//  The handler's `linger` after PROMISE_DELIVERY.
-#define ZMQ_CZMQ_PROMISED_LINGER (-2)
 
 //  Returns the duty of that account.
 ZMQ_CZMQ_EXPORT int zmq_account_duty (void *account);
@@ -177,9 +191,9 @@ ZMQ_CZMQ_EXPORT void zmq_account_release (void *account, int has_unsent);
 
 //  leave-stalled-subscribers
 
-//  Returns whether the linger handler must give up on a subscriber that makes no progress for STALL_LIMIT_MS.
-ZMQ_CZMQ_EXPORT int zmq_account_leaves_stalled (void *account);
-//  It keeps exit within the 10 s of `docker stop`.
+//  Do: lets a publisher give up on any subscriber without progress, even if it has never dropped a message for it.
+#define ZMQ_CZMQ_HURRY 0x637a29
+//  How long a publisher waits for such a subscriber. It keeps exit within the 10 s of `docker stop`.
 #define ZMQ_CZMQ_STALL_LIMIT_MS 8000
 
 //  name-the-wait
@@ -217,6 +231,14 @@ typedef struct {
 
 //  Set: whether later connections concatenate their queued messages of one frame.
 #define ZMQ_CZMQ_JOIN 0x637a28
+
+//  refuse-other-protocols
+
+//  Set and get: whether later endpoints accept peers of ZMTP 1.0.
+#define ZMQ_CZMQ_ALLOW_ZMTP1 0x637a2a
+//  An I/O thread calls the handler for the first peer that a socket refuses.
+typedef void zmq_foreign_peer_fn (const char *endpoint, const char *peer);
+ZMQ_CZMQ_EXPORT void zmq_set_foreign_peer_handler (zmq_foreign_peer_fn *handler);
 
 #ifdef __cplusplus
 }

@@ -1,7 +1,7 @@
 //  Hands the connections of an unpatched libzmq over to delivery.c. It hooks the library's calls to `close`,
 //  and infers a connection's linger time from its port or path.
 //
-//      noteClosed (endpoint: string, linger: number, type: number, isDefault: boolean)
+//      noteClosed (endpoint: string, linger: number, type: number, mode: number)
 //          call it before closing a socket of an unpatched libzmq; `endpoint` is ">port" if the socket
 //          connects, "<port" if it binds, or an IPC path
 
@@ -99,7 +99,8 @@ s_close (int descriptor)
 {
     int previous_error = errno;
     uint64_t peer = s_hash_address (descriptor, s_get_peer_name, '>');
-    bool is_taken = peer && delivery_take (descriptor, s_infer_policy (peer, s_hash_address (descriptor, s_get_local_name, '<')));
+    bool is_taken = peer
+        && delivery_take (descriptor, s_infer_policy (peer, s_hash_address (descriptor, s_get_local_name, '<')), NULL, "");
     errno = previous_error;
     return is_taken? 0: close (descriptor);
 }
@@ -120,14 +121,14 @@ s_note_closed (napi_env env, napi_callback_info info)
     size_t count = 4;
     napi_value arguments [4];
     char endpoint [128] = "";
-    int32_t linger, type;
+    int32_t linger, type, mode;
     CHECK (napi_get_cb_info (env, info, &count, arguments, NULL, NULL));
     CHECK (napi_get_value_string_utf8 (env, arguments [0], endpoint, sizeof (endpoint), NULL));
     CHECK (napi_get_value_int32 (env, arguments [1], &linger));
     CHECK (napi_get_value_int32 (env, arguments [2], &type));
-    linger_policy_t policy = delivery_create_policy (linger, type);
+    CHECK (napi_get_value_int32 (env, arguments [3], &mode));
+    linger_policy_t policy = delivery_create_policy (&(zmq_linger_terms_t) { .linger = linger, .mode = mode, .socket_type = type });
     policy.is_inferred = true;
-    CHECK (napi_get_value_bool (env, arguments [3], &policy.is_default));
     pthread_mutex_lock (&s_mutex);
     bool is_first = s_closed_count == 0;
     if (!is_first || linger != 0)

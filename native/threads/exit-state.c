@@ -13,8 +13,9 @@
 static atomic_bool s_is_abnormal, s_has_announced_wait;
 static _Atomic int64_t s_longest_linger;
 static int (*_Atomic s_describe_wait) (char *, size_t);
-static uv_mutex_t s_mutex;              //  Protects s_name. Its holder takes no other lock
+static uv_mutex_t s_mutex;              //  Protects the variables below. Its holder takes no other lock
 static char s_name [WAIT_NAME_SIZE];
+static const char *s_advice;
 
 bool
 exit_state_is_abnormal (void)
@@ -35,23 +36,24 @@ exit_state_get_longest_linger (void)
 }
 
 void
-exit_state_set_name (const char *name)
+exit_state_set_name (const char *name, const char *advice)
 {
     uv_mutex_lock (&s_mutex);
     strcpy (s_name, name);
+    s_advice = advice;
     uv_mutex_unlock (&s_mutex);
 }
 
 static void
-s_print_wait (const char *what, int peer, const char *name)
+s_print_wait (const char *what, int peer, const char *name, const char *advice)
 {
     char line [WAIT_NAME_SIZE + 300];
     if (peer == ZMQ_CZMQ_WAIT_ABSENT)
         snprintf (line, sizeof (line), "czmq: waiting for %s. They are from %s, which is not connected. "
             "Check that it is running and accepts this connection, or set linger: 0 to discard them.\n", what, name);
     else
-        snprintf (line, sizeof (line), "czmq: waiting for %s. They are from %s, which must read while this process runs. "
-            "To limit the wait, set linger.\n", what, *name? name: "a closed socket to its peer");
+        snprintf (line, sizeof (line), "czmq: waiting for %s. They are from %s, which must read while this process runs. %s\n",
+            what, *name? name: "a closed socket to its peer", advice? advice: "To limit the wait, set linger.");
     system_write_stderr (line, strlen (line));
 }
 
@@ -67,7 +69,7 @@ exit_state_announce_queues (void)
     if (peer == ZMQ_CZMQ_WAIT_UNKNOWN)
         system_write_stderr (unknown, sizeof (unknown) - 1);
     else
-        s_print_wait ("queued messages to be delivered", peer, name);
+        s_print_wait ("queued messages to be delivered", peer, name, NULL);
 }
 
 void
@@ -77,12 +79,14 @@ exit_state_announce_wait (void)
         return;
     system_reset_signals ();
     char name [WAIT_NAME_SIZE];
+    const char *advice = NULL;
     if (!s_describe_wait || s_describe_wait (name, sizeof (name)) != ZMQ_CZMQ_WAIT_CONNECTED) {
         uv_mutex_lock (&s_mutex);
         strcpy (name, s_name);
+        advice = s_advice;
         uv_mutex_unlock (&s_mutex);
     }
-    s_print_wait ("a peer to read the last messages", ZMQ_CZMQ_WAIT_CONNECTED, name);
+    s_print_wait ("a peer to read the last messages", ZMQ_CZMQ_WAIT_CONNECTED, name, advice);
 }
 
 bool

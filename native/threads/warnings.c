@@ -1,7 +1,7 @@
 //  Passes warnings from any thread to JavaScript. They are written to stderr unless JavaScript takes them in time.
 //
 //      onWarning           sets the function that is called when there are warnings
-//      takeWarning         returns this thread's next warning, or undefined
+//      takeWarning         returns this thread's next warning as "[CODE] text", or undefined
 
 #include "monitor.h"
 #include "../system/system.h"
@@ -62,6 +62,17 @@ s_find_listening (const instance_t *instance)
     while (*link && *link != instance)
         link = &(*link)->next_listening;
     return link;
+}
+
+const instance_t *
+warnings_find_listener (void)
+{
+    uv_mutex_lock (&warnings_mutex);
+    const instance_t *oldest = s_listening;
+    while (oldest && oldest->next_listening)
+        oldest = oldest->next_listening;
+    uv_mutex_unlock (&warnings_mutex);
+    return oldest;
 }
 
 void
@@ -149,7 +160,7 @@ s_take_warning (napi_env env, napi_callback_info info)
     warning_t **link = &s_warnings, *found;
     while ((found = *link) && found->owner != instance)
         link = &found->next;
-    const char *text = found? strchr (found->line, ']') + 2: NULL;
+    const char *text = found? strchr (found->line, '['): NULL;
     if (text && napi_create_string_utf8 (env, text, strlen (text) - 1, &result) == napi_ok) {
         *link = found->next;
         free (found);

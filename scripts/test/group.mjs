@@ -9,7 +9,7 @@ import { thisMachine } from '../setup/machine.mjs'
 import { compile, ROOT } from './compile.mjs'
 import { readMochaConfig } from './files.mjs'
 import { addResults, EMPTY_RESULT, evaluateRun } from './judge.mjs'
-import { printLine } from './output.mjs'
+import { excerptOutput, printLine } from './output.mjs'
 import { describeThreads, lowerPriority } from './processes.mjs'
 import { followReport } from './report.mjs'
 
@@ -35,8 +35,6 @@ const CHECK_INTERVAL_MS = 2000
 const KILL_DELAY_MS = 5000
 /** The time limit outside tests and hooks, mainly for loading the files on a busy machine. */
 const LOAD_TIMEOUT_MS = 180_000
-/** The number of final output lines that are shown if a process crashes or hangs. */
-const TAIL_LINE_COUNT = 60
 
 /**
  * Whether dist is up to date. With `--no-build` it may be stale, and tests then compile the sources for their
@@ -78,8 +76,7 @@ async function runProcess({ files, nice }, settings) {
     settings.progress?.update(reportFile, report)
     const result = evaluateRun(ending, report)
     if (settings.verbose) printLine(output)
-    else if (result.problems.length > 0 && output !== '')
-      printLine(output.split('\n').slice(-TAIL_LINE_COUNT).join('\n'))
+    else if (result.problems.length > 0 && output !== '') printLine(excerptOutput(output))
     const sourceOf = (/** @type {string} */ file) => files[tests.files.indexOf(file)] ?? relative(ROOT, file)
     const times = Object.fromEntries(Object.entries(result.times).map(([file, ms]) => [sourceOf(file), ms]))
     if (report.file === undefined && !report.ended && files.length > 1)

@@ -5,6 +5,10 @@
 /** Milliseconds between two lines of progress. A terminal gets one line, which is overwritten. */
 const PROGRESS_INTERVAL_MS = process.stdout.isTTY ? 0 : 15_000
 const SLOWEST_FILE_COUNT = 10
+/** The number of final output lines that are shown if a process crashes or hangs. */
+const TAIL_LINE_COUNT = 60
+/** How many lines are shown before and after an earlier line of czmq. They name the tests that were running. */
+const CONTEXT_LINE_COUNT = 2
 const CLEAR_LINE = process.stdout.isTTY ? '\r\x1b[K' : ''
 
 /** Prints the sum of the reports of several processes. */
@@ -49,6 +53,22 @@ export class Progress {
  */
 export function printLine(text) {
   console.log(`${CLEAR_LINE}${text}`)
+}
+
+/**
+ * Returns what to show of a process that has failed without a failing test: its last lines, and each earlier line in
+ * which czmq reports a loss. Such a loss turns the exit code into 1, although hundreds of tests may follow it.
+ *
+ * @param {string} output
+ */
+export function excerptOutput(output) {
+  const lines = output.split('\n')
+  const earlier = lines.slice(0, -TAIL_LINE_COUNT)
+  const losses = earlier.flatMap((line, index) => {
+    if (!line.includes('czmq: queued messages were discarded')) return []
+    return [...earlier.slice(Math.max(index - CONTEXT_LINE_COUNT, 0), index + CONTEXT_LINE_COUNT + 1), '…']
+  })
+  return [...losses, ...lines.slice(-TAIL_LINE_COUNT)].join('\n')
 }
 
 /** @param {Result} result */

@@ -3,6 +3,12 @@ import { isPatched } from './patched.ts'
 /** The exit code that replaces 0 after a `Push` has discarded messages. A system's libzmq keeps no account of them. */
 export const LOSS_CODE: number = isPatched ? 1 : 0
 
-/** All of stderr after one such loss. */
-export const ABSENT_PEER_LINE = /^czmq: queued messages were discarded, because no peer took them[^\n]*\n$/
-export const REFUSAL_LINE = /^czmq: queued messages were discarded, because a handshake was refused[^\n]*\n$/
+/** Matches all of stderr after one loss. If the loss has preceded the exit, the exit repeats its cause. */
+export function matchLoss(cause: string): RegExp {
+  return new RegExp(
+    `^czmq: queued messages were discarded, because ${cause}.*\\n(czmq: this process fails: .* because ${cause}.*\\n)?$`,
+  )
+}
+
+export const ABSENT_PEER_LINE: RegExp = matchLoss('no peer took them')
+export const REFUSAL_LINE: RegExp = matchLoss('a handshake was refused')

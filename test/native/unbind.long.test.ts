@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { Pair, Pull } from '../../src/index.ts'
 import { type Outcome, runCode } from '../helpers/child.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
-import { ABSENT_PEER_LINE } from '../helpers/losses.ts'
+import { ABSENT_PEER_LINE, matchLoss } from '../helpers/losses.ts'
 import { describePatched } from '../helpers/patched.ts'
 import { itConcurrently } from '../helpers/together.ts'
 
@@ -100,7 +100,7 @@ describePatched('exit after unbind or disconnect', function () {
 
     async 'fails if a Pair has discarded its queue'() {
       const { code, stderr } = await runPair('')
-      assert.match(stderr, /^czmq: queued messages were discarded, because unbind or disconnect .*\n$/)
+      assert.match(stderr, matchLoss('unbind or disconnect'))
       assert.equal(code, 1)
     },
 

@@ -4,12 +4,14 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
+import { Pull } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
 import { isLinux } from '../helpers/linux.ts'
 import { describePatched } from '../helpers/patched.ts'
 import { itConcurrently } from '../helpers/together.ts'
 
 const CHAT_INTERVAL_MS = 250
+const LINE_COUNT = 1200
 const PING = Buffer.from('\x04\x07\x04PING\0\0', 'latin1')
 
 /** The greeting of ZMTP 3.1 without security, and the command READY. */
@@ -88,6 +90,34 @@ if (isLinux)
           process.kill(process.pid, 'SIGTERM')`
         const stderr = await outlastsPeer({ 'Socket-Type': 'ROUTER' }, 13_000, code)
         assert.doesNotMatch(stderr, /lost/)
+        assert.match(stderr, /waiting for a peer to read.* To limit the wait, pass a timeout to end\./)
       },
+    })
+  })
+
+/** Runs a sender whose collector is stuck with a full queue, and has heartbeats. The collector then gets every line. */
+const leavesStuckCollector = (options: string, ending: string) => async (): Promise<void> => {
+  using collector = new Pull({ heartbeatInterval: 250, heartbeatTimeout: 60_000 })
+  const { code, stderr } = await runCode(`import { Push } from '$src/index.ts'
+    const lines = new Push(${options})
+    lines.connect('${await collector.bind('tcp://127.0.0.1:*')}')
+    await lines.sendMany(Array(${LINE_COUNT}).fill('line'))
+    ${ending}`)
+  assert.equal(code, 0, stderr)
+  assert.match(stderr, /^czmq: messages may be lost: all bytes had reached the peer's system/m)
+  for (let count = 0; count < LINE_COUNT; count++) await collector.receive({ timeout: 60_000 })
+}
+
+if (isLinux)
+  describePatched("end's timeout also limits the wait at exit,", function () {
+    this.timeout(180_000)
+    itConcurrently({
+      'in a normal exit': leavesStuckCollector('{ linger: 0 }', 'await lines.end({ timeout: 5000 })'),
+      'after SIGTERM': leavesStuckCollector(
+        '',
+        `const work = setInterval(() => {}, 1000)
+        process.once('SIGTERM', () => lines.end({ timeout: 5000 }).then(() => clearInterval(work)))
+        process.kill(process.pid, 'SIGTERM')`,
+      ),
     })
   })

@@ -14,6 +14,8 @@ const SIZE = 10_000
 /** With the small buffer, most messages stay in libzmq's queue. With the large one, they fit into the system's. */
 const SEND_BUFFERS = { 'its queue': 65_536, "the system's buffer": 4_000_000 }
 const BEYOND_LIMIT_MS = 11_000
+/** A second backlog exceeds this mark, so the publisher drops messages for its subscribers. */
+const OVERFLOWING = { sendHighWaterMark: COUNT }
 
 function subscribe(address: string): Subscriber {
   const subscriber = new Subscriber({ receiveHighWaterMark: 1, receiveBufferSize: 8192, linger: 0 })
@@ -105,23 +107,19 @@ if (isLinux)
       'does not keep a Dealer with a small request over ipc from exiting': leaveFrozenServer,
 
       "does not block a Publisher's end, which still serves a slow subscriber": () =>
-        publish({}, async (feed, reader) => {
+        publish(OVERFLOWING, async (feed, reader) => {
+          await feed.sendMany(Array(COUNT).fill('x'.repeat(SIZE)))
           await Promise.all([feed.end({ timeout: 120_000 }), readAll(reader, BEYOND_LIMIT_MS / COUNT)])
         }),
       'does not block it after an unbind': () =>
-        publish({}, async (feed) => {
+        publish(OVERFLOWING, async (feed) => {
+          await feed.sendMany(Array(COUNT).fill('x'.repeat(SIZE)))
           await feed.unbind(String(feed.lastEndpoint))
           await feed.end({ timeout: 120_000 })
         }),
       'is awaited with noDrop': waitsForPausedSubscribers({ noDrop: true }),
       'is awaited without a high-water mark': waitsForPausedSubscribers({ sendHighWaterMark: 0 }),
-      'adds no wait or line at exit after end': exits(SEND_BUFFERS['its queue'], 'await feed.end()', /^$/),
-      "does not block a Publisher's exit": exits(
-        SEND_BUFFERS['its queue'],
-        '',
-        /^czmq: queued messages were discarded, because a subscriber has taken none for 8 s.*\n$/,
-      ),
-      "does not block it with the system's buffer": exits(
+      "does not block a Publisher's exit with the system's buffer": exits(
         SEND_BUFFERS["the system's buffer"],
         '',
         /^czmq: messages may be lost.*\n$/,

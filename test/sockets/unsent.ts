@@ -3,11 +3,12 @@
 import assert from 'node:assert/strict'
 import { type Dealer, Pull } from '../../src/index.ts'
 import { type Outcome, runCode } from '../helpers/child.ts'
+import { matchLoss } from '../helpers/losses.ts'
 import { freePort } from '../helpers/port.ts'
 
 const COUNT = 2500
 const LONG_BATCH = 1_000_000
-const UNSENT_LINE = /^czmq: queued messages were discarded, because their socket was closed before[^\n]*\n$/
+const UNSENT_LINE = matchLoss('their socket was closed before')
 
 /** The program has `address`, and `lines`: more messages than the default high-water mark. */
 function run(address: string, code: string, onOutput: () => void = () => undefined): Promise<Outcome> {

@@ -146,6 +146,7 @@ describe('zproxy', () => {
     const sink = use(zsock.newPull('>inproc://zproxy-back'))
     const stranger = use(zsock.new(zmq.PUSH))
     zsock.setSndtimeo(stranger, 100)
+    zsock.setLinger(stranger, 0)
     zsock.connect(stranger, `tcp://127.0.0.1:${port}`)
     try {
       zstr.send(stranger, 'open')

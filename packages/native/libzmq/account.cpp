@@ -10,6 +10,7 @@
 
 static zmq::atomic_ptr_t<void> discard_handler;
 static zmq::atomic_ptr_t<void> patience_handler;
+static zmq::atomic_ptr_t<void> foreign_peer_handler;
 static zmq::atomic_value_t has_discarded (0);
 
 //  The ending sessions of the process that have is_reported, is_owed and
@@ -31,6 +32,11 @@ void zmq_set_patience_handler (zmq_patience_fn *handler_)
     patience_handler.xchg (reinterpret_cast<void *> (handler_));
 }
 
+void zmq_set_foreign_peer_handler (zmq_foreign_peer_fn *handler_)
+{
+    foreign_peer_handler.xchg (reinterpret_cast<void *> (handler_));
+}
+
 int zmq_count_lingering (int index_)
 {
     return static_cast<int> (lingering_counts[index_].get ());
@@ -39,12 +45,6 @@ int zmq_count_lingering (int index_)
 int zmq_account_duty (void *account_)
 {
     return static_cast<zmq::account_t *> (account_)->duty ();
-}
-
-int zmq_account_leaves_stalled (void *account_)
-{
-    return static_cast<zmq::account_t *> (account_)
-      ->leaves_stalled_peers.load ();
 }
 
 void zmq_account_settle (void *account_, int cause_)
@@ -168,6 +168,21 @@ bool zmq::account_t::is_patient () const
     void *const handler = patience_handler.cas (NULL, NULL);
     return duty () >= serves_slow_peer && handler
            && reinterpret_cast<zmq_patience_fn *> (handler) ();
+}
+
+bool zmq::account_t::is_exit_abnormal ()
+{
+    void *const handler = patience_handler.cas (NULL, NULL);
+    return handler && !reinterpret_cast<zmq_patience_fn *> (handler) ();
+}
+
+void zmq::account_t::note_foreign_peer (const std::string &endpoint_,
+                                        const std::string &peer_)
+{
+    void *const handler = foreign_peer_handler.cas (NULL, NULL);
+    if (handler && _foreign_peers.add (1) == 0)
+        reinterpret_cast<zmq_foreign_peer_fn *> (handler) (endpoint_.c_str (),
+                                                           peer_.c_str ());
 }
 
 void zmq::account_t::note_loss (int cause_, bool is_after_close_)

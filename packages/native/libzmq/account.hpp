@@ -57,6 +57,14 @@ class account_t
     //  Whether a connected peer gets more time than the default linger.
     bool is_patient () const;
 
+    //  Whether the process is exiting after a failure or a signal. During a
+    //  normal exit, the call announces the wait.
+    static bool is_exit_abnormal ();
+
+    //  Calls the handler of zmq_set_foreign_peer_handler, once for a socket.
+    void note_foreign_peer (const std::string &endpoint_,
+                            const std::string &peer_);
+
     //  Records that sent messages cannot arrive. The cause is EACCES or EPROTO
     //  for a rejection, ETIMEDOUT if the socket has given up, ECONNABORTED if
     //  unbind or disconnect has discarded them, or ECONNRESET.
@@ -124,9 +132,16 @@ class account_t
     //  connection, so the linger handler gets it.
     atomic_value_t has_promised{0};
 
-    //  Whether the socket gives up on a subscriber that makes no progress for
-    //  ZMQ_CZMQ_STALL_LIMIT_MS.
-    atomic_value_t leaves_stalled_peers{0};
+    //  The value of ZMQ_CZMQ_PROMISE_DELIVERY.
+    atomic_value_t promise_limit{-1};
+
+    //  The milliseconds without progress after which the socket gives up on an
+    //  expendable subscriber, or 0 if it never does.
+    atomic_value_t stall_limit{0};
+
+    //  Whether every subscriber is expendable.
+    atomic_value_t is_hurried{0};
+
     bool is_known_to_czmq () const { return _own_peers.load () >= 0; }
 
     //  The connections that have finished their handshake.
@@ -171,6 +186,7 @@ class account_t
     atomic_value_t _pending_loss{0};
     atomic_value_t _failed_calls_at_loss{0};
     atomic_counter_t _failed_calls;
+    atomic_counter_t _foreign_peers;
 
     ZMQ_NON_COPYABLE_NOR_MOVABLE (account_t)
 };

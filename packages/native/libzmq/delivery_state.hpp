@@ -26,6 +26,9 @@ struct delivery_state_t
     //  Whether the socket has ended the pipe.
     bool has_socket_left = false;
 
+    //  Whether a close, disconnect or unbind is ending the session.
+    bool is_cut_off = false;
+
     //  Whether the last connection failed before the socket was closed.
     bool has_failed_while_open = false;
 
@@ -71,6 +74,9 @@ struct delivery_state_t
     uint64_t pulled_frames = 0;
     uint64_t progress = 0;
     uint64_t progress_time = 0;
+
+    //  Whether it has dropped a message for a pipe that has since ended.
+    bool has_missed = false;
 
     //  Whether the account lists the session, and a call waits for its peer.
     bool is_listed = false;

@@ -43,6 +43,13 @@ struct senders_t
                                  + (expected.load () < 0 ? left.get () : 0));
     }
 
+    //  Whether a receiver that expects senders accepts no further connection.
+    bool have_all_ended () const
+    {
+        const int count = abs (expected.load ());
+        return count != 0 && count_ended () >= count;
+    }
+
     //  Whether a receiver that expects senders can no longer get everything.
     bool have_failed () const
     {

@@ -4,6 +4,7 @@ import { DISH, PAIR, PULL, PUSH, REQ, SCATTER, SUB, XSUB } from '../generated/co
 import {
   MODE_CHOSEN,
   MODE_LEAVES_ABSENT_PEER,
+  MODE_UNLIMITED,
   MODE_WAITS_FOR_ANY_PEER,
   MODE_WAITS_FOR_NEW_PEER,
 } from '../io/libzmq-additions.ts'
@@ -33,8 +34,10 @@ export interface Ending {
   readonly mode: number
 }
 
-/** What libzmq does about an absent peer. With any mode except `chosen`, it reports a loss. */
+/** Who has chosen a linger, and for a default, what libzmq does about an absent peer. */
 export const LINGER_MODES = {
+  /** The program has set -1. Without this mode, libzmq and the addon take -1 for the default, which exit may limit. */
+  unlimited: MODE_UNLIMITED,
   chosen: MODE_CHOSEN,
   leavesAbsentPeer: MODE_LEAVES_ABSENT_PEER,
   waitsForNewPeer: MODE_WAITS_FOR_NEW_PEER,
@@ -57,8 +60,14 @@ export function chooseEnding(facts: EndingFacts): Ending | null {
     return { milliseconds: contextLinger ?? ABNORMAL_EXIT_TIMEOUT_MS, mode: LINGER_MODES.waitsForAnyPeer }
 
   const milliseconds = contextLinger ?? chosenLinger
-  if (milliseconds !== null) return { milliseconds, mode: LINGER_MODES.chosen }
-  return level === 'namespace' ? chooseNamespaceDefault(facts) : null
+  if (milliseconds === null) return level === 'namespace' ? chooseNamespaceDefault(facts) : null
+  const isUnlimited = milliseconds < 0 && facts.endpoints !== 'no network'
+  return { milliseconds, mode: isUnlimited ? LINGER_MODES.unlimited : LINGER_MODES.chosen }
+}
+
+/** Whether czmq has chosen the linger. libzmq then reports a loss. */
+export function isDefaultLinger({ mode }: Ending): boolean {
+  return mode > LINGER_MODES.chosen
 }
 
 /**

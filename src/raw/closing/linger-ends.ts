@@ -9,7 +9,7 @@ import { addon } from '../library/addon.ts'
 import { library } from '../library/library.ts'
 import { toDuration } from '../records/chosen-linger.ts'
 import type { Pointer } from '../types.ts'
-import { type Ending, LINGER_MODES } from './ending.ts'
+import { type Ending, isDefaultLinger } from './ending.ts'
 import { printDiscarded, waitAtExit } from './exit-wait.ts'
 
 /** Monotonic times in milliseconds, in memory that a context shares with its shadows and its threads. */
@@ -24,7 +24,7 @@ const ENVIRONMENT_KEY = 'czmq:linger-ends'
 const LAST_END = 0
 const LAST_DEFAULT_END = 1
 /** The longest finite linger, about 25 days. */
-export const MAX_LINGER_MS: number = 2 ** 31 - 1
+const MAX_LINGER_MS = 2 ** 31 - 1
 /** The limits for inferring a loss, as in `native/threads/losses.c`. */
 const MIN_WAIT_MS = 100
 const MAX_DELAY_MS = 500
@@ -65,10 +65,10 @@ export function inheritLingerEnds(underlying: Pointer): LingerEnds {
 }
 
 /** Records that a socket is being closed. */
-export function noteLingering(ends: LingerEnds, { milliseconds, mode }: Ending): void {
-  const end = monotonicTime() + toDuration(milliseconds)
+export function noteLingering(ends: LingerEnds, ending: Ending): void {
+  const end = monotonicTime() + toDuration(ending.milliseconds)
   ends[LAST_END] = Math.max(ends[LAST_END] ?? 0, end)
-  if (mode !== LINGER_MODES.chosen) ends[LAST_DEFAULT_END] = Math.max(ends[LAST_DEFAULT_END] ?? 0, end)
+  if (isDefaultLinger(ending)) ends[LAST_DEFAULT_END] = Math.max(ends[LAST_DEFAULT_END] ?? 0, end)
 }
 
 /** Whether a socket has been closed with the default linger. */

@@ -8,14 +8,14 @@ import { isPatched } from '../io/libzmq-build.ts'
 import { readInteger, writeInteger } from '../io/socket-option-access.ts'
 import { addon } from '../library/addon.ts'
 import { chosenLingers, getLongestLinger, hasChosenNoLimit, toDuration } from '../records/chosen-linger.ts'
-import { type Attachment, attachmentOf, attachments } from '../records/endpoints.ts'
+import { type Attachment, attachments } from '../records/endpoints.ts'
 import { countOwnPeers, tellOwnPeers } from '../records/own-peers.ts'
 import { SocketField } from '../records/socket-record.ts'
 import { zapServerOf } from '../records/zap-servers.ts'
 import type { Pointer } from '../types.ts'
-import { chooseEnding, type Ending, type EndingFacts, LINGER_MODES } from './ending.ts'
+import { chooseEnding, type Ending, type EndingFacts, isDefaultLinger, LINGER_MODES } from './ending.ts'
 import { isAbnormalExit } from './exit-cause.ts'
-import { getGlobalLingerEnds, type LingerEnds, MAX_LINGER_MS, noteLingering } from './linger-ends.ts'
+import { getGlobalLingerEnds, type LingerEnds, noteLingering } from './linger-ends.ts'
 import { setTrackedLinger } from './worker-cleanup.ts'
 
 /** The state of a `zctx_t` that concerns the linger of its sockets. */
@@ -162,20 +162,16 @@ export function applyEnding(socket: Pointer, context: LingerContext | null = nul
   if (!state && context && getLongestLinger() > 0)
     context.longestLinger = Math.max(context.longestLinger, toDuration(facts.chosenLinger ?? 0))
   const ending = chooseEnding(facts)
-  if (!ending) return
+  if (!ending || !writeEnding(socket, ending, LINGER_MODE)) return
 
-  // libzmq and the addon take -1 for the default, which exit may limit. So a chosen -1 becomes the longest linger
-  const milliseconds =
-    ending.milliseconds < 0 && attachments.has(socket) ? MAX_LINGER_MS : ending.milliseconds
-  if (!writeEnding(socket, { milliseconds, mode: ending.mode }, LINGER_MODE)) return
-  if (state && facts.endpoints !== 'no network' && milliseconds !== 0)
-    noteLingeringSocket(socket, state, ending)
+  const attachment = attachments.get(socket)
+  if (attachment) attachment.lingerMode = ending.mode
+  if (state && facts.endpoints !== 'no network' && ending.milliseconds !== 0)
+    noteLingeringSocket(state, ending)
 }
 
 /** Tells exit how long to wait for a socket of the namespaces. */
-function noteLingeringSocket(socket: Pointer, { context }: LingerState, ending: Ending): void {
+function noteLingeringSocket({ context }: LingerState, ending: Ending): void {
   noteLingering(context?.lingerEnds ?? getGlobalLingerEnds(), ending)
-  if (ending.mode === LINGER_MODES.chosen) return
-  attachmentOf(socket).hasDefaultLinger = true
-  addon()?.noteDefaultLinger(ending.milliseconds)
+  if (isDefaultLinger(ending)) addon()?.noteDefaultLinger(ending.milliseconds)
 }

@@ -7,7 +7,7 @@ import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
 import { type Attachment, attachments } from './endpoints.ts'
 import { finishFrameLimit } from './oversized-frames.ts'
-import { parsePlace, tellOwnPeers } from './own-peers.ts'
+import { leavePlaces, parsePlace, tellOwnPeers } from './own-peers.ts'
 
 /** Prepares sockets that were bound, connected or monitored for closing. */
 
@@ -44,6 +44,7 @@ export function prepareClose(socket: Pointer, handshake: 'defer' | 'wait'): bool
   attachment.beforeClose?.()
   finishFrameLimit(socket)
   tellOwnPeers(socket)
+  leavePlaces(attachment)
   if (attachment.hasConnected || (attachment.history.length > 0 && mustInferLinger()))
     prepareDelivery(socket, attachment)
   if (!attachment.isWatched) return true
@@ -55,8 +56,7 @@ function prepareDelivery(socket: Pointer, attachment: Attachment): void {
   if (type === -1 || TYPES_WITHOUT_DELIVERY.includes(type)) return
   const linger = readInteger(socket, LINGER) ?? 0
   if (mustInferLinger())
-    for (const each of listPlaces(attachment))
-      addon()?.noteClosed(each, linger, type, attachment.hasDefaultLinger)
+    for (const each of listPlaces(attachment)) addon()?.noteClosed(each, linger, type, attachment.lingerMode)
   // Let the socket learn which connections libzmq has given up on. Otherwise it would linger for them
   if (attachment.hasConnected && linger !== 0) releaseEndedPipes(socket)
 }

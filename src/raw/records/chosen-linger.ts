@@ -1,5 +1,7 @@
 // Records that the program has set a socket's linger. The option does not show that if it has its default value.
 
+import { LINGER } from '../generated/constants.ts'
+import { readInteger } from '../io/socket-option-access.ts'
 import { addon } from '../library/addon.ts'
 import type { Pointer } from '../types.ts'
 import { SocketField } from './socket-record.ts'
@@ -22,6 +24,13 @@ export function noteChosenLinger(socket: Pointer, linger: number): void {
 /** Whether a linger of -1 is the program's choice, and not the default. */
 export function hasChosenNoLimit(socket: Pointer): boolean {
   return chosenLingers.get(socket) === Number.POSITIVE_INFINITY
+}
+
+/** Returns a socket class's linger: Infinity for a -1 that the program has set, and 0 for the default of -1. */
+export function readChosenLinger(socket: Pointer): number {
+  const linger = readInteger(socket, LINGER) ?? 0
+  if (linger >= 0) return linger
+  return hasChosenNoLimit(socket) ? Number.POSITIVE_INFINITY : 0
 }
 
 /** Returns the longest linger that this thread has set; 0 unless it exceeds {@link ABNORMAL_EXIT_TIMEOUT_MS}. */

@@ -2,6 +2,7 @@
 // endpoint's connections from the copy.
 
 import type { WarningTiming } from '../../common/warnings.ts'
+import { MODE_CHOSEN } from '../io/libzmq-additions.ts'
 import type { Pointer } from '../types.ts'
 import { SocketField } from './socket-record.ts'
 import type { ZapOptions } from './zap-servers.ts'
@@ -22,15 +23,12 @@ export interface Endpoint extends ZapOptions {
   /** The essential settings that the endpoint has. They are read only when the first of them is written. */
   settings?: readonly object[]
   place?: Place | null
+  /** How many endpoints of this thread have been the other end of this one. */
+  ownPeers?: number
 }
 
-/** What this thread has done with a port or an ipc path of this machine. */
-export interface Place {
-  isBound: boolean
-  connects: number
-  /** The last socket that has bound it, and the last that has connected to it. */
-  readonly last: { bind?: Pointer; connect?: Pointer }
-}
+/** The current endpoints of this thread at one port or ipc path of this machine, each with its socket. */
+export type Place = Readonly<Record<Action, Map<Endpoint, Pointer>>>
 
 export const MAX_HISTORY = 1000
 
@@ -58,8 +56,8 @@ export class Attachment {
   ownPeers: number | null = null
   /** Whether the addon has monitored the socket's handshakes. */
   isWatched = false
-  /** Whether it is being closed with the default linger of the namespaces. */
-  hasDefaultLinger = false
+  /** The mode of the linger with which it is being closed. */
+  lingerMode: number = MODE_CHOSEN
   beforeClose: (() => void) | null = null
 
   /** Whether it has only ever had one endpoint, to which it connects. After a rejection, it has nothing to deliver. */
@@ -86,6 +84,8 @@ export class Attachment {
   }
 
   remove(action: Action, address: string): void {
+    const endpoint = this.find(action, address)
+    endpoint?.place?.[action].delete(endpoint)
     if (this.endpoints.delete(action + address)) this.pendingWarning = null
   }
 }

@@ -18,10 +18,10 @@ const USUAL: EndingFacts = {
 const TABLE: Row[] = [
   [{ level: 'class' }, null],
   [{ level: 'class', type: zmq.REQ, endpoints: 'no network' }, null],
-  [{ level: 'class', chosenLinger: -1 }, [-1, 'chosen']],
+  [{ level: 'class', chosenLinger: -1 }, [-1, 'unlimited']],
   [{ level: 'class', chosenLinger: 200, contextLinger: 0 }, [0, 'chosen']],
   [{ level: 'class', isExitProlonged: true }, [5000, 'waitsForAnyPeer']],
-  [{ level: 'class', isExitProlonged: true, chosenLinger: -1 }, [-1, 'chosen']],
+  [{ level: 'class', isExitProlonged: true, chosenLinger: -1 }, [-1, 'unlimited']],
   [{ level: 'class', isExitProlonged: true, contextLinger: 300 }, [300, 'waitsForAnyPeer']],
 
   ...[zmq.PUSH, zmq.SCATTER, zmq.PAIR].map((type): Row => [{ type }, [5000, 'waitsForNewPeer']]),
@@ -32,7 +32,7 @@ const TABLE: Row[] = [
   [{ isExitProlonged: true }, [5000, 'waitsForNewPeer']],
   [{ chosenLinger: 0 }, [0, 'chosen']],
   [{ chosenLinger: -1, type: zmq.REQ, endpoints: 'no network' }, [-1, 'chosen']],
-  [{ chosenLinger: 200, contextLinger: -1 }, [-1, 'chosen']],
+  [{ chosenLinger: 200, contextLinger: -1 }, [-1, 'unlimited']],
 
   [{ isPatched: false }, [5000, 'waitsForNewPeer']],
   [{ isPatched: false, type: zmq.DEALER }, [500, 'leavesAbsentPeer']],

@@ -82,7 +82,10 @@ async function checkOutcome(plan: Plan, expected: string): Promise<void> {
   const { code, stderr } = await child
   const report = stderr
     .replaceAll(/^czmq: waiting.*\n/gm, '')
-    .replace(/^(czmq: queued messages were discarded, because no peer took them.*\n)+$/, ' discards')
+    .replace(
+      /^(czmq: queued messages were discarded, because no peer took them.*\n)+(czmq: this process fails.*\n)?$/,
+      ' discards',
+    )
   assert.equal(`${code}${waits ? ' waits' : ''}${report}`, expected)
 }
 

@@ -24,7 +24,8 @@ const TYPES = [
   ...(['STREAM', 'SERVER', 'CLIENT', 'RADIO', 'DISH', 'GATHER', 'SCATTER', 'PEER', 'CHANNEL'] as const),
 ]
 const LINGERS = ['default', '0', '200', '6000', '-1', 'C 200', 'context 300', 'context -1']
-const MODES = ['', ' absent', ' new', ' any']
+/** From the mode -1 on. */
+const MODES = [' unlimited', '', ' absent', ' new', ' any']
 
 const [ending = '', ownAddress = '', file = ''] = process.argv.slice(2)
 const PEERS = { other: absentPeer(), own: ownAddress, none: '' }
@@ -46,7 +47,7 @@ function observe(name: keyof typeof native, listener: (...args: never[]) => void
 function record(socket: Pointer): void {
   const name = names.get(socket)
   if (name)
-    appendFileSync(file, `${name}=${readInteger(socket, zmq.LINGER)}${MODES[modes.get(socket) ?? 0]}\n`)
+    appendFileSync(file, `${name}=${readInteger(socket, zmq.LINGER)}${MODES[(modes.get(socket) ?? 0) + 1]}\n`)
   names.delete(socket)
   modes.delete(socket)
 }
@@ -126,7 +127,7 @@ function run(subject: Subject, linger: string, address: string): void {
 }
 
 observe('zmq_setsockopt', (socket: Pointer, option: number, value: Uint8Array) => {
-  if (option === LINGER_MODE || option === ENDING_MODE) modes.set(socket, value[0] ?? 0)
+  if (option === LINGER_MODE || option === ENDING_MODE) modes.set(socket, Buffer.from(value).readInt8())
 })
 observe('zmq_close', record)
 observe('zsys_close', record)
@@ -134,7 +135,7 @@ observe('zsock_destroy', ([socket]: [Pointer<'zsock_t'>]) => recordZsock(socket)
 observe('zsock_disconnect', recordZsock)
 observe('zmq_disconnect', record)
 
-zsock.destroy(zsock.newPull(`@${ownAddress}`))
+const ownPeer = zsock.newPull(`@${ownAddress}`)
 for (const linger of LINGERS) {
   if (ending === 'failure' && (linger === '6000' || linger === '-1')) continue
   const contextLinger = linger.startsWith('context') ? Number(linger.split(' ')[1]) : null
@@ -148,4 +149,5 @@ for (const linger of LINGERS) {
       }
 }
 
+zsock.destroy(ownPeer)
 if (ending.startsWith('failure')) process.exitCode = 3

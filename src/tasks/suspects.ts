@@ -8,11 +8,12 @@ import type { Link } from './link.ts'
 import type { OpenTasks } from './open-tasks.ts'
 import { needsIsolation, type Task } from './task.ts'
 import { createLossError } from './task-errors.ts'
+import { chooseBatchSize } from './window.ts'
 
 /** A task fails once this many workers were lost with it, and this many of their processes had no other task. */
 const MAX_LOSSES = 3
 const MAX_SOLE_LOSSES = 2
-/** The suspects that share a batch to a distant worker. A full batch then needs 32 round trips instead of 1,024. */
+/** The most suspects that share a batch to a distant worker. A full batch then needs 32 round trips instead of 1,024. */
 const DISTANT_SUSPECTS = 32
 /** A suspect waits this long for a probed worker, which may be blocked or frozen, before another one is probed. */
 const PROBE_PATIENCE_MS = 1000
@@ -65,10 +66,17 @@ export class Suspects {
     if (!link) return 'declined'
 
     if (link.survivedLosses < tasks.lossCount) this.#probe(link)
-    else if (!isIsolated) batches.sendFrom(suspects, link, link.pace.isDistant ? DISTANT_SUSPECTS : 1)
+    else if (!isIsolated) batches.sendFrom(suspects, link, this.#chooseBatchSize(link))
     else if (!link.process.isIdle) return 'draining'
     else if (batches.sendFrom(suspects, link, 1)) crew.reserve(link.process)
     return 'sent'
+  }
+
+  /** Even a distant worker gets long suspects one by one, so that they run in all free slots at once. */
+  #chooseBatchSize({ pace }: Link): number {
+    if (!pace.isDistant) return 1
+    const { tasks, crew } = this.#parts
+    return chooseBatchSize(Math.min(pace.batchSize, DISTANT_SUSPECTS), tasks.suspects.size, crew.slots)
   }
 
   /**

@@ -140,7 +140,9 @@ describePatched('tasks in processes and threads', () => {
     assert.deepEqual(heeding, { code: 0, signal: null, stdout: 'next\n', stderr: '' })
   })
 
-  it('are not blamed for the crash that another thread of their process causes', async () => {
+  it('are not blamed for the crash that another thread of their process causes', async function () {
+    // It starts five processes in turn
+    this.timeout(300_000)
     await using bed = new Bed<string, string>()
     const source = program(`${PRELUDE}
       const worker = new TaskWorker()

@@ -5,7 +5,7 @@ import { createLane } from '../../src/tasks/lanes.ts'
 import { Task } from '../../src/tasks/task.ts'
 import { PriorityList } from '../../src/tasks/task-list.ts'
 import { Random, SEED } from '../helpers/random.ts'
-import { codeOf, Farm } from './simulated-farm.ts'
+import { codeOf, Farm, Worker } from './simulated-farm.ts'
 
 const repeat = (item: string, count: number): string[] => Array<string>(count).fill(item)
 
@@ -158,6 +158,19 @@ describe('the rules of the scheduler', () => {
       farm.advance(1000)
       last.finish()
       assert.deepEqual([task.losses, task.outcome], [2, 0])
+    })
+
+    it('runs beside the others in all slots of a distant worker', () => {
+      const distant = new Worker(farm, 4)
+      farm.submit(farm.createOwner(), repeat('earlier', 19))
+      distant.work(20, { taskMs: 1000, roundTripMs: 50 })
+      distant.send({ slots: 0 })
+      const lost = farm.join(4)
+      farm.add(4)
+      lost.die()
+      distant.send({})
+      distant.work(1, { roundTripMs: 50 })
+      assert.deepEqual([distant.link.pace.isDistant, distant.items], [true, [[0], [1], [2], [3]]])
     })
 
     it('waits only a second for a worker that does not answer its probe', () => {

@@ -6,7 +6,11 @@ import type { Transfer } from '../transfer/types.ts'
 
 /** Describes how to read a device's whole configuration. */
 export interface Backup {
-  /** The commands that show the configuration. The first one that succeeds and prints something is used. */
+  /**
+   * The commands that show the configuration, the most complete one first. The first one that succeeds and
+   * prints something is used. If the account is denied a command, the next one is tried only if the caller
+   * does not need the secrets.
+   */
   commands: readonly string[]
   /** The mode in which the commands run; `start` by default. */
   mode?: string

@@ -26,6 +26,8 @@ export type DefineBody = Definition & {
   /** The function's name, for the host's metrics. */
   name: string
   args?: unknown[]
+  /** Whether each call gets a copy of `args`, however large they are. */
+  copyArgs?: true
   /** For `setup`: whether the engine sends ASSIGNED for the variables that it creates. */
   watch?: true
 }

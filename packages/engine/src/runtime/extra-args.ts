@@ -5,7 +5,7 @@
 // when the map ends (schedule/args-watch.ts). czmq_engine/extra_args.py follows the same rules.
 
 import { isDeepStrictEqual } from 'node:util'
-import { MAX_COPIED_VALUES } from '../message/definition.ts'
+import { type DefineBody, MAX_COPIED_VALUES } from '../message/definition.ts'
 import { CHANGED_ARGS } from '../message/message.ts'
 import { snapshot } from '../message/snapshot.ts'
 
@@ -18,9 +18,9 @@ export class ExtraArgument {
   #state: 'unused' | 'usedOnce' | 'shared' | 'copied'
   #shared: unknown
 
-  constructor(original: unknown) {
+  constructor(original: unknown, { copyArgs }: Pick<DefineBody, 'copyArgs'>) {
     this.#original = original
-    this.#state = countValues(original) > MAX_COPIED_VALUES ? 'unused' : 'copied'
+    this.#state = !copyArgs && countValues(original) > MAX_COPIED_VALUES ? 'unused' : 'copied'
   }
 
   /** Whether several calls have shared the argument, and one of them has changed it. */

@@ -33,6 +33,8 @@ export interface Binding {
   /** The arguments as JSON. */
   readonly args: string
   readonly frames: readonly Uint8Array[]
+  /** See `DefineBody`. */
+  readonly copyArgs?: true | undefined
 }
 
 /**
@@ -110,9 +112,9 @@ function encodeArgs(args: readonly unknown[]): EncodedArgs {
 export function bindEncoded(
   known: RegisteredFunction,
   use: Use,
-  { args, frames }: EncodedArgs,
+  encoded: Omit<Binding, 'use'>,
 ): RegisteredFunction {
-  return { ...known, id: ++lastId, averageMs: null, binding: { use, args, frames } }
+  return { ...known, id: ++lastId, averageMs: null, binding: { use, ...encoded } }
 }
 
 /** Throws a TypeError if `kwargs()` appears anywhere but as the last argument. */

@@ -45,7 +45,7 @@ export interface FedMapOptions {
   /** The options with which the queue was opened. */
   place: QueueOptions
   log: string
-  task?: (item: Item, log: string) => unknown
+  task?: (item: Item, ...args: never[]) => unknown
   options?: Partial<BatchOptions>
 }
 

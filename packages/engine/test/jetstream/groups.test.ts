@@ -25,6 +25,16 @@ def work(item, log):
         raise ValueError('no')
     return {'n': item['n']}`)
 
+function append({ n, does }: Item, list: number[]): unknown {
+  if (does === 'appends') list.push(n)
+  return { n, length: list.length }
+}
+const pythonAppend = python<typeof append>(`
+def append(item, numbers):
+    if item.get('does') == 'appends':
+        numbers.append(item['n'])
+    return {'n': item['n'], 'length': len(numbers)}`)
+
 describeNats('groups of short tasks', function (nats) {
   this.timeout(180_000)
   const folder = freshFolder()
@@ -68,6 +78,26 @@ describeNats('groups of short tasks', function (nats) {
       deepEqual(await map.findTasks(), { groups: 1, singles: range(GROUP).slice(1) })
       deepEqual(map.runs.toSorted(), range(GROUP).toSorted())
       deepEqual(map.describeFailures(), { 5: 'TaskError' })
+      await queue.close()
+      await serving
+    })
+
+  for (const language of ['node', 'python'] as const)
+    it(`give each call its own args, even large ones that only a later call changes, in ${language}`, async () => {
+      await using own = await Engines.start({ count: 1, language })
+      const serving = queue.serve(own)
+      const task = language === 'node' ? append : pythonAppend
+      const options = { args: [range(600)] }
+      await using map = await FedMap.start({ mode, queue, place, log: log(), task, options })
+      map.feed(GROUP, { 3: 'appends' })
+      await map.finish()
+
+      const expected = range(GROUP).map((position) => ({
+        n: map.start + position,
+        length: position === 3 ? 601 : 600,
+      }))
+      deepEqual(toValues(map.outcomes).slice(map.start), expected)
+      equal((await map.findTasks()).groups, 1)
       await queue.close()
       await serving
     })

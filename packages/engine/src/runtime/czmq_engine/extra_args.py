@@ -24,7 +24,8 @@ class ChangedArgs(RuntimeError):
 class ExtraArgs:
     """Has a function for each argument, which returns the argument's value for the next call."""
 
-    def __init__(self, values: list, decode_again: Callable[[], list]) -> None:
+    def __init__(self, values: list, decode_again: Callable[[], list], *, copies_all: bool) -> None:
+        self.copies_all = copies_all
         named = values.pop() if values and type(values[-1]) is Kwargs else {}
         self.fixed = (values, named) if {*map(type, [*values, *named.values()])} <= IMMUTABLE_TYPES else None
         self.large: dict[str, LargeArgument] = {}
@@ -40,7 +41,7 @@ class ExtraArgs:
         }
 
     def prepare(self, place: str, value: Any, decode_again: Callable[..., Any]) -> Callable[[], Any]:
-        if count_values(value) <= MAX_COPIED_VALUES:
+        if self.copies_all or count_values(value) <= MAX_COPIED_VALUES:
             return make_copier(value)
         self.large[place] = LargeArgument(value, decode_again)
         return self.large[place].take

@@ -17,10 +17,13 @@ export class ExtraArgument {
   readonly #original: unknown
   #state: 'unused' | 'usedOnce' | 'shared' | 'copied'
   #shared: unknown
+  readonly #copy: () => unknown
 
   constructor(original: unknown, { copyArgs }: Pick<DefineBody, 'copyArgs'>) {
     this.#original = original
-    this.#state = !copyArgs && countValues(original) > MAX_COPIED_VALUES ? 'unused' : 'copied'
+    const isLarge = countValues(original) > MAX_COPIED_VALUES
+    this.#state = isLarge && !copyArgs ? 'unused' : 'copied'
+    this.#copy = isLarge ? () => copy(original) : makeCopier(original)
   }
 
   /** Whether several calls have shared the argument, and one of them has changed it. */
@@ -37,7 +40,7 @@ export class ExtraArgument {
       this.#state = isSame(this.#original, this.#shared) ? 'shared' : 'copied'
       if (this.#state === 'copied') this.#shared = undefined
     }
-    return this.#state === 'copied' ? copy(this.#original) : this.#shared
+    return this.#state === 'copied' ? this.#copy() : this.#shared
   }
 }
 
@@ -62,6 +65,20 @@ function countValues(value: unknown): number {
     if (count > MAX_COPIED_VALUES) break
   }
   return count
+}
+
+/** Returns a function that copies a small value. It is faster than `copy`, because it knows the nested members. */
+function makeCopier(value: unknown): () => unknown {
+  if (!Array.isArray(value) && !isRecord(value)) return () => copy(value)
+  const nested = Object.entries(value)
+    .filter(([, each]) => isObject(each))
+    .map(([key, each]) => ({ key, copyMember: makeCopier(each) }))
+
+  return () => {
+    const result = (Array.isArray(value) ? value.slice() : { ...value }) as Fields
+    for (const { key, copyMember } of nested) result[key] = copyMember()
+    return result
+  }
 }
 
 /** Like `snapshot`, but much faster for plain data, and a `Buffer` keeps its memory to itself. */

@@ -91,7 +91,7 @@ class LargeArgument:
         if self.state == 'unused':
             self.state = 'used once'
         elif self.state == 'used once' and self.has_changed():
-            self.copy = make_copier(self.decode_again())
+            self.copy = make_unpickler(self.decode_again())
             self.state = 'copied'
         elif self.state == 'used once':
             self.state = 'shared'
@@ -137,18 +137,29 @@ def count_values(value: Any) -> float:
 
 
 def make_copier(value: Any) -> Callable[[], Any]:
-    """Returns the fastest function that makes deep copies of the value."""
+    """Returns a function that makes deep copies of a small value, many times faster than `deepcopy`."""
     kind = type(value)
     if kind in IMMUTABLE_TYPES:
         return lambda: value
-    members = value.values() if kind is dict else value if kind is list else None
-    if (
-        kind is set
-        or kind.__name__ == 'ndarray'
-        or (members is not None and set(map(type, members)) <= IMMUTABLE_TYPES)
-    ):
+    if kind is set or kind.__name__ == 'ndarray':
         return value.copy
+    if kind is not dict and kind is not list:
+        return make_unpickler(value)
 
+    members = value.items() if kind is dict else enumerate(value)
+    nested = [(key, make_copier(each)) for key, each in members if type(each) not in IMMUTABLE_TYPES]
+
+    def copy() -> Any:
+        result = value.copy()
+        for key, copy_member in nested:
+            result[key] = copy_member()
+        return result
+
+    return copy if nested else value.copy
+
+
+def make_unpickler(value: Any) -> Callable[[], Any]:
+    """Returns a function that makes deep copies of any value."""
     import pickle
 
     return partial(pickle.loads, pickle.dumps(value, 4))

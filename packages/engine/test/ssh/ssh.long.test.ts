@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { freePort } from '../../../../test/helpers/port.ts'
-import { type Engine, EngineDied, Engines, python, Table } from '../../src/index.ts'
+import { type Engine, EngineDied, Engines, module, python, Table } from '../../src/index.ts'
 import { waitForExit } from '../exit.ts'
 import { TYPESCRIPT_FLAGS } from '../hosts/machines.ts'
 import { collect } from '../items.ts'
@@ -34,6 +34,28 @@ describeWith(missingPrerequisite ?? 'sshd', missingPrerequisite === null, 'Engin
     server = await new SshServer().start()
   })
   after(() => server[Symbol.asyncDispose]())
+
+  for (const [host, language, file, format] of [
+    ['n1', 'node', 'tax.mjs', (rate: number) => `export const rate = () => ${rate}`],
+    ['p1', 'python', 'tax.py', (rate: number) => `rate = lambda: ${rate}`],
+  ] as const)
+    it(`installs a new version of ${file} only with restart`, async () => {
+      await using engines = await Engines.ssh([host], {
+        count: 1,
+        language,
+        ssh: { args: ['-F', server.file('config')] },
+      })
+      const { rate } = module<{ rate(): number }>(language === 'node' ? `./${file}` : 'tax')
+      const path = server.file(file)
+      writeFileSync(path, format(19))
+      await engines.each.install(path)
+      equal(await engines.run(rate), 19)
+
+      writeFileSync(path, format(21))
+      await rejects(engines.each.install(path), /has changed nothing/)
+      await engines.each.install(path, { restart: true })
+      equal(await engines.run(rate), 21)
+    })
 
   it('runs the ssh.ts example', async () => {
     // The only ssh on the example's PATH has the configuration of the test's server

@@ -17,6 +17,8 @@ const MAX_SOLE_LOSSES = 2
 const DISTANT_SUSPECTS = 32
 /** A suspect waits this long for a probed worker, which may be blocked or frozen, before another one is probed. */
 const PROBE_PATIENCE_MS = 1000
+/** A process that has been silent for longer may have frozen meanwhile, and an isolated task would be blamed for that. */
+const MAX_SILENCE_MS = 100
 
 /**
  * What the suspects have done with the free slots. They have `sent` a batch; or they have `declined`, so the lanes
@@ -56,7 +58,7 @@ export class Suspects {
 
   /** Finds a worker for the first suspect. */
   serve(): SuspectStep {
-    const { tasks, crew, batches } = this.#parts
+    const { tasks, crew, batches, clock } = this.#parts
     const { suspects } = tasks
     if (suspects.size <= this.#probed.size) return 'declined'
 
@@ -68,6 +70,7 @@ export class Suspects {
     if (link.survivedLosses < tasks.lossCount) this.#probe(link)
     else if (!isIsolated) batches.sendFrom(suspects, link, this.#chooseBatchSize(link))
     else if (!link.process.isIdle) return 'draining'
+    else if (clock.now() - link.process.repliedAt > MAX_SILENCE_MS) this.#probe(link)
     else if (batches.sendFrom(suspects, link, 1)) crew.reserve(link.process)
     return 'sent'
   }
@@ -80,7 +83,7 @@ export class Suspects {
   }
 
   /**
-   * Checks that a worker has survived the latest loss. Workers are often lost together, and one outage must not count
+   * Checks that a worker is still alive. Workers are often lost together, and one outage must not count
    * three times. If all workers were probed, the quickest would get the suspect, and not the most suitable.
    */
   #probe(link: Link): void {

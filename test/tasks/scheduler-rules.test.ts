@@ -156,8 +156,17 @@ describe('the rules of the scheduler', () => {
       }
       const last = farm.join()
       farm.advance(1000)
-      last.finish()
+      last.work(2)
       assert.deepEqual([task.losses, task.outcome], [2, 0])
+    })
+
+    it('is not blamed for a worker that has frozen while it was idle', () => {
+      const [task] = farm.add(1) as [Task]
+      for (const _ of [1, 2]) farm.join().die()
+      const frozen = farm.join()
+      farm.advance(1000)
+      frozen.die()
+      assert.deepEqual([frozen.items, task.isOpen], [[[]], true])
     })
 
     it('runs beside the others in all slots of a distant worker', () => {
@@ -198,6 +207,7 @@ describe('the rules of the scheduler', () => {
 
       const threads = [farm.join(1, 'process'), farm.join(1, 'process')]
       farm.advance(1000)
+      for (const thread of threads) assert.equal(thread.finish(), 0)
       assert.deepEqual(
         threads.flatMap(({ items }) => items),
         [[0]],

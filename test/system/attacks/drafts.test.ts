@@ -5,7 +5,7 @@ import { runCode } from '../../helpers/child.ts'
 import { Random } from '../../helpers/random.ts'
 import { skipWithout } from '../../helpers/skip.ts'
 import { closeAll, open } from '../../sockets/ends.ts'
-import { withoutOversizedFrames } from './expected-reports.ts'
+import { withoutExpectedReports } from './expected-reports.ts'
 import * as zmtp from './zmtp.ts'
 
 const SEED = 20_260
@@ -23,7 +23,7 @@ describe(`draft sockets under hostile input (seed ${SEED}):`, function () {
     it(`${kind} accepts no attacker, and other sockets keep working`, async () => {
       const env = { SINGLE: JSON.stringify({ seed: SEED, count: COUNT, kinds: [kind] }) }
       const { stdout, ...end } = await runCode("import '$test/system/attacks/victims/single.ts'", { env })
-      assert.deepEqual([end.code, end.signal, withoutOversizedFrames(end.stderr)], [0, null, ''])
+      assert.deepEqual([end.code, end.signal, withoutExpectedReports(end.stderr)], [0, null, ''])
       const insiders = ['CURVE', 'PLAIN']
       assert.deepEqual(JSON.parse(stdout), { done: COUNT, leaks: [], breaches: [], insiders, answers: true })
     })

@@ -4,7 +4,7 @@ import { runCode } from '../../helpers/child.ts'
 import { freshFolder } from '../../helpers/folder.ts'
 import { until } from '../../helpers/until.ts'
 import { Campaign, INSIDER_KEYS } from './campaign.ts'
-import { withoutOversizedFrames } from './expected-reports.ts'
+import { withoutExpectedReports } from './expected-reports.ts'
 import { HonestClients } from './honest.ts'
 import { Victim } from './victim.ts'
 import type { Health } from './victims/report.ts'
@@ -88,7 +88,7 @@ describe(`under hostile input (seed ${SEED}),`, function () {
       deadline: this.timeout(),
     })
     const { stdout, ...end } = outcome
-    assert.deepEqual([end.code, end.signal, withoutOversizedFrames(end.stderr)], [0, null, ''])
+    assert.deepEqual([end.code, end.signal, withoutExpectedReports(end.stderr)], [0, null, ''])
     const { done, ...seen } = JSON.parse(stdout)
     assert.ok(done >= SINGLE_SOCKET_ATTACKS, `${done} inputs`)
     assert.deepEqual(seen, {

@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { compiledPath } from '../../helpers/compiled.ts'
-import { withoutOversizedFrames } from './expected-reports.ts'
+import { withoutExpectedReports } from './expected-reports.ts'
 import type { Health, Target, VictimCommand, VictimReport } from './victims/report.ts'
 
 const DEADLINE_MS = 90_000
@@ -55,7 +55,7 @@ export class Victim {
     const timer = setTimeout(() => this.#child.kill('SIGKILL'), DEADLINE_MS)
     const [code, signal] = await this.#ending
     clearTimeout(timer)
-    return { code, signal, printed: withoutOversizedFrames(this.#stderr) }
+    return { code, signal, printed: withoutExpectedReports(this.#stderr) }
   }
 
   /** Kills the process, after a test has failed. */

@@ -11,12 +11,12 @@ const EMITTING_CALL = /^( *).*process\.emitWarning\((?:.*\)$|[\s\S]*?^\1[})])/gm
 
 describe('the table of warnings', () => {
   const sources = files
-    .filter((file) => /^(?:packages\/\w+\/)?src\/.*\.ts$/.test(file) && !file.includes('/generated/'))
+    .filter((file) => /^(?:packages\/\w+\/)?src\/.*\.ts$|^native\/.*\.c$/.test(file) && !file.includes('/generated/'))
     .map((file) => readFileSync(join(ROOT, file), 'utf8'))
     .join('\n')
 
   it('has one row for each code in the sources, and no other', () => {
-    const codes = [...new Set(sources.match(/(?<=')CZMQ_\w*[A-Z\d](?=')/g))]
+    const codes = [...new Set(sources.match(/(?<=['"])CZMQ_\w*[A-Z\d](?=['"])/g))]
     const listed = pageText('warnings.md').match(/(?<=^\| `)CZMQ_\w+/gm)
     assert.deepEqual(listed?.sort(), codes.filter((code) => !VARIABLES.includes(code)).sort())
   })

@@ -194,18 +194,16 @@ describePatched('tasks in processes and threads', () => {
       `${PRELUDE}
       const [tasks, worker] = [new Dispatcher(), new TaskWorker()]
       worker.connect(await tasks.bind('inproc://memory'))
-      const failed = new Set()
-      const serving = worker.serve((n) => {
-        if (n.flaky && !failed.delete(n.flaky) && failed.add(n.flaky)) throw new Error('once')
-        return n
-      })
+      const serving = worker.serve((n) => n)
       const heap = () => (gc(), process.memoryUsage().heapUsed)
       const { signal } = new AbortController()
+      const runs = []
       let before = 0
       const numbers = (function* () { for (let n = 0; ; n++) yield n })()
       for await (const { item: n } of tasks.map(numbers, { retries: 1 }).settled()) {
-        if (n % 50 === 0) tasks.run(n, { signal, timeout: 60_000 })
-        if (n % 2000 === 1) tasks.run({ flaky: n }, { retries: 20, timeLimit: 60_000, priority: n % 7 })
+        if (n % 50 === 0) runs.push(tasks.run(n, { signal, timeout: 60_000 }))
+        // These calls travel without batches, so they would fall ever further behind the map
+        if (n % 10_000 === 0) await Promise.all(runs.splice(0))
         if (n === 50_000) before = heap()
         if (n === 400_000) { console.log(heap() - before); break }
       }
@@ -214,6 +212,26 @@ describePatched('tasks in processes and threads', () => {
     )
     assert.equal(stderr, '')
     assert.ok(Number.parseInt(stdout, 10) < 3e6, stdout)
+  })
+
+  it('leave no memory behind after retries and time limits', async () => {
+    const { stdout, stderr } = await runCode(
+      `${PRELUDE}
+      const [tasks, worker] = [new Dispatcher(), new TaskWorker()]
+      worker.connect(await tasks.bind('inproc://memory'))
+      const serving = worker.serve(() => { throw new Error('no') }, { concurrency: 10 })
+      const run = (_, n) => tasks.run(n, { retries: 1, timeLimit: 600_000, priority: n % 7 })
+      const heaps = []
+      for (let round = 0; round < 5; round++) {
+        await Promise.allSettled(Array.from({ length: 1000 }, run))
+        heaps.push((gc(), process.memoryUsage().heapUsed))
+      }
+      console.log(heaps[4] - heaps[1])
+      await Promise.all([tasks.end(), serving])`,
+      { execArgv: ['--expose-gc'] },
+    )
+    assert.equal(stderr, '')
+    assert.ok(Number.parseInt(stdout, 10) < 1e6, stdout)
   })
 })
 

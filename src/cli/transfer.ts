@@ -107,8 +107,11 @@ export async function receiveAll(
 /** Returns null if a receive has failed only because `--senders` has closed the socket after its last message. */
 function checkEnd(socket: Socket, error: unknown): null {
   if (!(socket instanceof Pull) || !(error instanceof CzmqError) || interruption.aborted) throw error
-  if (error.code === 'ECONNRESET')
-    throw new Failure('a sender has left before its end, so messages may be missing')
+  if (error.code === 'ECONNRESET') {
+    // The rest of the library's message advises options that the command lacks
+    const [cause] = error.message.split('. ')
+    throw new Failure(`${cause}. Look at that sender's output`)
+  }
   if (!socket.closed || (error.code !== 'EAGAIN' && error.code !== 'EBADF')) throw error
   return null
 }

@@ -22,7 +22,10 @@ describePatched('czmq pull --senders', () => {
     assert.equal(push.code, 1)
     const { code, stdout, stderr } = await pull.ended()
     assert.deepEqual([code, stdout], [1, 'ok\n'])
-    assert.match(stderr, /\nczmq: a sender has left before its end, so messages may be missing\n$/)
+    assert.match(
+      stderr,
+      /\nczmq: .*Pull \(bound to tcp:.* has left before its end\. Look at that sender's output\n$/,
+    )
   })
 
   it('is ended by a signal, and reports no failure', async () => {

@@ -23,7 +23,11 @@ import { describeIf } from '../helpers/skip.ts'
 import { until } from '../helpers/until.ts'
 import { closeAll, eventsOf, freeAddress, join, open, transports, upTo } from './ends.ts'
 
-const LOST = { code: 'ECONNRESET', message: /has left before its end\. Look at that sender.*endOnLeave/ }
+const LOST = {
+  code: 'ECONNRESET',
+  message:
+    /Pull \((bound|connecting) to .+\) may lack .* has left before its end\. Look at that sender.*endOnLeave/,
+}
 const TASKS = upTo(300).map(String)
 
 type Reader = (pull: Pull, take: (frame: unknown) => void) => Promise<void>

@@ -187,7 +187,11 @@ export class EndsRun {
   }
 }
 
-export async function read(pull: Pull, way: ReceiverPlan['way'], take: (json: string) => void): Promise<void> {
+export async function read(
+  pull: Pull,
+  way: ReceiverPlan['way'],
+  take: (json: string) => void,
+): Promise<void> {
   const takeAll = (batch: Buffer[][]): void => batch.forEach((each) => void take(String(each)))
   if (way === 'consume') await pull.consume(takeAll)
   if (way === 'json') for await (const { value } of pull.json()) take(JSON.stringify(value))

@@ -51,8 +51,9 @@ export function checkUnchanged(args: readonly ExtraArgument[]): void {
 }
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null
+/** Reading `constructor` is much faster than `getPrototypeOf`, but a record can have a field of that name. */
 const isRecord = (value: unknown): value is Fields =>
-  isObject(value) && Object.getPrototypeOf(value) === Object.prototype
+  isObject(value) && (value.constructor === Object || Object.getPrototypeOf(value) === Object.prototype)
 
 /** Counts the values inside a value, but stops soon after the limit. Eight bytes of an array count as one value. */
 function countValues(value: unknown): number {
@@ -85,12 +86,18 @@ function makeCopier(value: unknown): () => unknown {
 function copy(value: unknown): unknown {
   if (!isObject(value)) return value
   if (Array.isArray(value)) return value.map(copy)
+  if (isRecord(value)) return copyRecord(value)
   if (Buffer.isBuffer(value)) return Buffer.from(new Uint8Array(value).buffer)
   if (value instanceof Map) return new Map(Array.from(value, copy) as [unknown, unknown][])
-  if (!isRecord(value)) return snapshot(value)
+  return snapshot(value)
+}
 
-  const fields = { ...value }
-  for (const key in fields) if (isObject(fields[key])) fields[key] = copy(fields[key])
+function copyRecord(record: Fields): Fields {
+  const fields = { ...record }
+  for (const key in record) {
+    const each = record[key]
+    if (isObject(each)) fields[key] = copy(each)
+  }
   return fields
 }
 
@@ -98,17 +105,26 @@ function copy(value: unknown): unknown {
 function isSame(original: unknown, value: unknown): boolean {
   if (!isObject(original)) return Object.is(original, value)
   if (Array.isArray(original)) return Array.isArray(value) && isSameList(original, value)
+  if (isRecord(original)) return isRecord(value) && isSameRecord(original, value)
   if (original instanceof Map) return value instanceof Map && isSameList([...original], [...value])
   if (original instanceof Set) return value instanceof Set && isSameList([...original], [...value])
-  if (!isRecord(original)) return isDeepStrictEqual(original, value)
-  if (!isRecord(value)) return false
+  return isDeepStrictEqual(original, value)
+}
 
-  const keys = Object.keys(value)
+function isSameRecord(original: Fields, record: Fields): boolean {
+  const keys = Object.keys(original)
+  const values = Object.values(original)
   let index = 0
-  for (const key in original) if (key !== keys[index++] || !isSame(original[key], value[key])) return false
+  // V8 reads `record[key]` fast only for the object that the loop enumerates
+  for (const key in record) {
+    if (key !== keys[index] || !isSame(values[index], record[key])) return false
+    index++
+  }
   return index === keys.length
 }
 
 function isSameList(original: readonly unknown[], list: readonly unknown[]): boolean {
-  return original.length === list.length && original.every((each, index) => isSame(each, list[index]))
+  if (original.length !== list.length) return false
+  for (let index = 0; index < list.length; index++) if (!isSame(original[index], list[index])) return false
+  return true
 }

@@ -25,7 +25,7 @@ export function lostSenderError(core: Core): CzmqError {
 export function discardedError(): CzmqError {
   return new CzmqError(
     'ECONNRESET',
-    'ECONNRESET: messages are missing, because disconnect or unbind has discarded them. Receive until the loop ends',
+    'ECONNRESET: messages are missing, because disconnect or unbind has discarded them. Do not call either before the loop over the socket has finished',
   )
 }
 

@@ -6,6 +6,8 @@ import { files, ROOT } from './files.ts'
 
 /** Names of environment variables that look like codes. */
 const VARIABLES = ['CZMQ_EVENT_LOOP', 'CZMQ_REMOTE_NAMESERVER', 'CZMQ_REMOTE_RULES']
+/** Codes of errors that look like codes of warnings. */
+const ERROR_CODES = ['CZMQ_ENGINE_CHANGED_ARGS', 'CZMQ_ENGINE_FILE_IN_USE']
 /** Matches a call of `process.emitWarning`, up to the line that closes it. */
 const EMITTING_CALL = /^( *).*process\.emitWarning\((?:.*\)$|[\s\S]*?^\1[})])/gm
 
@@ -18,7 +20,8 @@ describe('the table of warnings', () => {
   it('has one row for each code in the sources, and no other', () => {
     const codes = [...new Set(sources.match(/(?<=['"])CZMQ_\w*[A-Z\d](?=['"])/g))]
     const listed = pageText('warnings.md').match(/(?<=^\| `)CZMQ_\w+/gm)
-    assert.deepEqual(listed?.sort(), codes.filter((code) => !VARIABLES.includes(code)).sort())
+    const others = [...VARIABLES, ...ERROR_CODES]
+    assert.deepEqual(listed?.sort(), codes.filter((code) => !others.includes(code)).sort())
   })
 
   it('misses no warning that is emitted without a code', () => {

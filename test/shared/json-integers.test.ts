@@ -22,9 +22,9 @@ describe('parseJsonExactly', () => {
     deepEqual(parseJsonExactly(text, fail), JSON.parse(text))
   })
 
-  it('replaces nothing that JSON.stringify has written', () => {
+  it('replaces nothing that JSON.stringify has written', async () => {
     const largeDouble = fc.double({ min: 2 ** 52, max: 1e22, noNaN: true })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.tuple(fc.jsonValue(), largeDouble), (value) => {
         const text = JSON.stringify(value)
         deepEqual(parseJsonExactly(text, fail), JSON.parse(text))
@@ -32,12 +32,12 @@ describe('parseJsonExactly', () => {
     )
   })
 
-  it('keeps the digits of every integer', () => {
+  it('keeps the digits of every integer', async () => {
     const integer = fc.integer({ min: 1, max: 30 }).chain((length) => {
       const max = 10n ** BigInt(length)
       return fc.bigInt({ min: -max, max })
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(integer), (integers) => {
         const parsed = parseJsonExactly(`[${integers}]`, String) as unknown[]
         deepEqual(parsed.map(String), integers.map(String))

@@ -13,7 +13,10 @@ const EMITTING_CALL = /^( *).*process\.emitWarning\((?:.*\)$|[\s\S]*?^\1[})])/gm
 
 describe('the table of warnings', () => {
   const sources = files
-    .filter((file) => /^(?:packages\/\w+\/)?src\/.*\.ts$|^native\/.*\.c$/.test(file) && !file.includes('/generated/'))
+    .filter(
+      (file) =>
+        /^(?:packages\/\w+\/)?src\/.*\.ts$|^native\/.*\.c$/.test(file) && !file.includes('/generated/'),
+    )
     .map((file) => readFileSync(join(ROOT, file), 'utf8'))
     .join('\n')
 

@@ -16,7 +16,7 @@ const OPERATIONAL_PREFIX = /^\s*(do|run)\s/
 const CUT_SHORT_MESSAGE =
   'A line has ended the inner shell that this script had started, so the remaining lines were not sent. To go on in the outer shell, write exit on a line of its own. To keep the inner shell, put its lines in parentheses'
 
-export type RunOptions = CommandOptions & CallLimits & Pick<Request, 'mayContinue'>
+export type RunOptions = CommandOptions & CallLimits & Pick<Request, 'mayContinue' | 'isText'>
 
 /** The parts of a connection that {@link run} needs. */
 interface Parts {

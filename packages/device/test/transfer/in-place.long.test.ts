@@ -207,7 +207,7 @@ describeWithHost('the option inPlace', (server) => {
     const { host, stop } = await withDaemonHook(rename, () => startAgentFor(server.placeOf('ada')))
     await rejects(
       host.upload(near, far, IN_PLACE).finally(stop),
-      /This client is too old. Update it to 0.5.0/,
+      /This client is too old. Update it to 0.6.0/,
     )
     deepEqual([isRenamed, sh(far, 'cat hard')], [true, 'old\n'])
   })

@@ -40,7 +40,7 @@ describeWith('chromium', hasBrowser, "the dashboard's view of a service's health
       'tbody',
       /^Failing\/stuck.*\d+ calls of com.foo.x query have timed out, and still run/,
     )
-    await waitForText(page, 'td.bad[data-label="In flight"]', /^\d\d$/)
+    await waitForText(page, 'td.bad[data-label="In flight"]', /^[1-9]\d+$/)
     await waitForText(page, 'nav a', /^Overview1 with problems$/)
 
     database.resolve()

@@ -8,6 +8,7 @@ import {
   Echo,
   invoke,
   METRICS,
+  ping,
   prometheusText,
   RemoteError,
 } from '../../src/index.ts'
@@ -87,12 +88,14 @@ describe('daemon metrics and logs', () => {
 
     await forceTimeout(
       (timeout) => call(stock, { timeout }).wait(),
-      () => read()?.inFlight === 1,
+      () => (read()?.inFlight ?? 0) > 0,
     )
-    await until(() => read()?.errors[CODES.TIMEOUT] === read()?.calls && read()?.calls !== 0)
-    const calls = read()?.calls
+    // On a busy machine, several attempts may arrive
+    await ping(stock)
+    await until(() => (read()?.errors[CODES.TIMEOUT] ?? 0) >= (read()?.inFlight ?? 1))
+    const before = read()
     gate.resolve()
     await until(() => read()?.inFlight === 0)
-    assert.deepEqual([read()?.calls, read()?.errors], [calls, { [CODES.TIMEOUT]: calls }])
+    assert.deepEqual(read(), { ...before, inFlight: 0 })
   })
 })

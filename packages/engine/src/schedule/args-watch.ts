@@ -15,31 +15,34 @@ interface WatchedEngine {
   send(job: Job<unknown>): void
 }
 
+interface WatchedMap {
+  hasItemsLeft(): boolean
+  /** @param error the error for the map, or null if the engine has found no change */
+  onAnswer(error: Error | null): void
+}
+
 /** A job counts as long if it takes 1 ms for this many bytes of `args`, which is about ten times their comparison. */
 const BYTES_PER_MS = 10_000
 
 export class ArgsWatch {
   readonly #callee: RegisteredFunction
   readonly #longJobMs: number
-  readonly #onAnswer: (error: Error | null) => void
+  readonly #map: WatchedMap
+  readonly #questionTimes = new WeakMap<WatchedEngine, number>()
   #openQuestions = 0
 
-  /**
-   * Returns null if the `args` are so small that each call gets its own copy.
-   *
-   * @param onAnswer called with the error for the map, or with null if the engine has found no change
-   */
-  static for(callee: RegisteredFunction, onAnswer: (error: Error | null) => void): ArgsWatch | null {
+  /** Returns null if the `args` are so small that each call gets its own copy. */
+  static for(callee: RegisteredFunction, map: WatchedMap): ArgsWatch | null {
     const { args = '', frames = [] } = callee.binding ?? {}
     const bytes = frames.reduce((sum, { length }) => sum + length, args.length)
     // Each value takes at least one byte
-    return bytes > MAX_COPIED_VALUES ? new ArgsWatch(callee, bytes, onAnswer) : null
+    return bytes > MAX_COPIED_VALUES ? new ArgsWatch(callee, bytes, map) : null
   }
 
-  private constructor(callee: RegisteredFunction, bytes: number, onAnswer: (error: Error | null) => void) {
+  private constructor(callee: RegisteredFunction, bytes: number, map: WatchedMap) {
     this.#callee = callee
     this.#longJobMs = bytes / BYTES_PER_MS
-    this.#onAnswer = onAnswer
+    this.#map = map
   }
 
   get isWaiting(): boolean {
@@ -47,28 +50,36 @@ export class ArgsWatch {
   }
 
   /** Returns whether the question would have to wait long behind a job. */
-  mustPrecede({ callee, estimatedMs, mayLeaveState }: Job<never>): boolean {
-    return callee !== this.#callee && (mayLeaveState === true || estimatedMs > this.#longJobMs)
+  mustPrecede({ callee, name, estimatedMs, mayLeaveState }: Job<never>, engineQueue: WatchedEngine): boolean {
+    if (callee === this.#callee) return false
+    const isUnpredictable = mayLeaveState ? name !== 'set' : estimatedMs === Number.POSITIVE_INFINITY
+    if (!isUnpredictable) return estimatedMs > this.#longJobMs
+
+    // A loop may send such a job after each result, and a comparison before each would take most of the time
+    const lastQuestion = this.#questionTimes.get(engineQueue) ?? Number.NEGATIVE_INFINITY
+    return performance.now() - lastQuestion > this.#longJobMs || !this.#map.hasItemsLeft()
   }
 
   /** Asks an engine, unless it has run no call of the map since the last question. */
   ask(engineQueue: WatchedEngine): void {
     if (!engineQueue.argsWatches.delete(this)) return
     this.#openQuestions++
+    this.#questionTimes.set(engineQueue, performance.now())
     const end = (error: Error | null) => {
       this.#openQuestions--
-      this.#onAnswer(error)
+      this.#map.onAnswer(error)
     }
 
     const callee = this.#callee
     engineQueue.send({
-      ...{
-        kind: KIND.LIST,
-        name: `the check of args of ${callee.name}`,
-        body: `[${callee.id},[[]]]`,
-        frames: [],
-      },
-      ...{ callee, calls: 0, estimatedMs: 0, timeout: undefined },
+      kind: KIND.LIST,
+      name: `the check of args of ${callee.name}`,
+      body: `[${callee.id},[[]]]`,
+      frames: [],
+      callee,
+      calls: 0,
+      estimatedMs: 0,
+      timeout: undefined,
       onReply: (reply) => end(this.#readAnswer(reply)),
       onReport: () => {},
       onStopped: () => end(null),

@@ -1,6 +1,6 @@
 // Each call of a map sees the `args` that the program has passed.
 
-import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { Engines, kwargs, python, Table } from '../../src/index.ts'
 import { describeBoth, describeWithPython } from '../failures/tasks.ts'
@@ -111,6 +111,47 @@ describeBoth('a late change of large args', (language) => {
     for (let count = 0; count < 3; count++) await results.next()
     engines.run(hang, 0).catch(() => {})
     equal((await results.next()).done, true)
+  })
+})
+
+describeEngines('large args beside other calls', { count: 1 }, (engines) => {
+  // The text is compared at once, but its size allows only about one comparison a second
+  const options = { args: [[...createList(LARGE), 'x'.repeat(10_000_000)]], window: 2 }
+  const items = ITEMS.slice(0, 30)
+  const countReads: Work = (item, list) => {
+    const counter = globalThis as unknown as { reads: number }
+    if (item === 1) counter.reads = 0
+    const get = () => {
+      counter.reads++
+      return 100
+    }
+    if (item === 2) Object.defineProperty(list, 0, { get })
+  }
+
+  const calls = {
+    set: () => engines().each.set({ best: 1 }),
+    evaluate: () => engines().each.evaluate('1'),
+    map: () =>
+      engines()
+        .map((a: number, b: number) => a + b, [1], { args: [2] })
+        .toArray(),
+  }
+  for (const [name, call] of Object.entries(calls))
+    it(`are not compared again for each ${name} in the loop`, async () => {
+      const start = performance.now()
+      for await (const _ of engines().map(countReads, items, options)) await call()
+      const seconds = (performance.now() - start) / 1000
+      const reads = (await engines().at(0)?.evaluate<number>('reads')) ?? 0
+      ok(reads >= 1 && reads <= 3 + seconds, `${reads} comparisons in ${seconds} s`)
+    })
+
+  it('are compared before an endless task that follows such calls and the last result', async () => {
+    await using own = await Engines.start({ count: 1 })
+    let count = 0
+    for await (const _ of own.map(countReads, items, options))
+      if (++count < items.length) await own.each.evaluate('1')
+      else own.run(TASKS.node.hang, 0).catch(() => {})
+    equal(count, items.length)
   })
 })
 

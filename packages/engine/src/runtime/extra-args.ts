@@ -17,13 +17,10 @@ export class ExtraArgument {
   readonly #original: unknown
   #state: 'unused' | 'usedOnce' | 'shared' | 'copied'
   #shared: unknown
-  readonly #copy: () => unknown
 
   constructor(original: unknown, { copyArgs }: Pick<DefineBody, 'copyArgs'>) {
     this.#original = original
-    const isLarge = countValues(original) > MAX_COPIED_VALUES
-    this.#state = isLarge && !copyArgs ? 'unused' : 'copied'
-    this.#copy = isLarge ? () => copy(original) : makeCopier(original)
+    this.#state = copyArgs || countValues(original) <= MAX_COPIED_VALUES ? 'copied' : 'unused'
   }
 
   /** Whether several calls have shared the argument, and one of them has changed it. */
@@ -34,13 +31,13 @@ export class ExtraArgument {
   /** Returns the value for the next call. */
   take(): unknown {
     if (this.#state === 'unused') {
-      this.#shared = copy(this.#original)
+      this.#shared = snapshot(this.#original)
       this.#state = 'usedOnce'
     } else if (this.#state === 'usedOnce') {
       this.#state = isSame(this.#original, this.#shared) ? 'shared' : 'copied'
       if (this.#state === 'copied') this.#shared = undefined
     }
-    return this.#state === 'copied' ? this.#copy() : this.#shared
+    return this.#state === 'copied' ? snapshot(this.#original) : this.#shared
   }
 }
 
@@ -66,39 +63,6 @@ function countValues(value: unknown): number {
     if (count > MAX_COPIED_VALUES) break
   }
   return count
-}
-
-/** Returns a function that copies a small value. It is faster than `copy`, because it knows the nested members. */
-function makeCopier(value: unknown): () => unknown {
-  if (!Array.isArray(value) && !isRecord(value)) return () => copy(value)
-  const nested = Object.entries(value)
-    .filter(([, each]) => isObject(each))
-    .map(([key, each]) => ({ key, copyMember: makeCopier(each) }))
-
-  return () => {
-    const result = (Array.isArray(value) ? value.slice() : { ...value }) as Fields
-    for (const { key, copyMember } of nested) result[key] = copyMember()
-    return result
-  }
-}
-
-/** Like `snapshot`, but much faster for plain data, and a `Buffer` keeps its memory to itself. */
-function copy(value: unknown): unknown {
-  if (!isObject(value)) return value
-  if (Array.isArray(value)) return value.map(copy)
-  if (isRecord(value)) return copyRecord(value)
-  if (Buffer.isBuffer(value)) return Buffer.from(new Uint8Array(value).buffer)
-  if (value instanceof Map) return new Map(Array.from(value, copy) as [unknown, unknown][])
-  return snapshot(value)
-}
-
-function copyRecord(record: Fields): Fields {
-  const fields = { ...record }
-  for (const key in record) {
-    const each = record[key]
-    if (isObject(each)) fields[key] = copy(each)
-  }
-  return fields
 }
 
 /** Like `isDeepStrictEqual`, but much faster for plain data, and the order of keys and members counts. */

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
+import { constants } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { Certificate, Context, curveServer, Dispatcher } from '../../src/index.ts'
@@ -84,6 +85,12 @@ describePatched('tasks in Python', () =>
       bed.serve(() => 'by Node')
       const [large, next] = await results
       assert.deepEqual([large?.length, next], [30e6, 'by Node'])
+    })
+
+    it('lets SIGTERM end a process that the handler has forked', async () => {
+      await using bed = new Bed()
+      using _ = startPython(WORKER, bed.address)
+      assert.equal(await bed.tasks.run({ fork: true }), -constants.signals.SIGTERM)
     })
 
     it('raises an exception if its key is refused', async () => {

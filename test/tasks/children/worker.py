@@ -1,6 +1,7 @@
 """A worker of python.long.test.ts. Usage: worker.py ADDRESS [SERVER_KEY]"""
 
 import datetime
+import multiprocessing
 import os
 import signal
 import sys
@@ -35,6 +36,11 @@ def handle(task):
     if 'leave' in task:
         os.kill(os.getpid(), signal.SIGTERM)
         return bytes(task['leave'])
+    if 'fork' in task:
+        child = multiprocessing.get_context('fork').Process(target=signal.raise_signal, args=[signal.SIGTERM])
+        child.start()
+        child.join()
+        return child.exitcode
     return task
 
 

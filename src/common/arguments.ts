@@ -1,24 +1,21 @@
+// Argument checks that run before C is called. They do not rely on anything that a caller could redefine,
+// such as `instanceof` or an object's own `byteLength`.
+
 import { types } from 'node:util'
 import { invalidType, invalidValue, outOfRange } from './errors.ts'
 
-/**
- * Argument checks that run before C is called. They do not rely on anything that a caller could redefine,
- * such as `instanceof` or an object's own `byteLength`.
- */
-
 export const INT_MIN = -(2 ** 31)
 export const INT_MAX = 2 ** 31 - 1
-const byteLengthOf = Object.getOwnPropertyDescriptor(
-  Object.getPrototypeOf(Uint8Array.prototype),
-  'byteLength',
-)?.get as (this: Uint8Array) => number
 
-const bufferOf = Object.getOwnPropertyDescriptor(Object.getPrototypeOf(Uint8Array.prototype), 'buffer')
-  ?.get as (this: Uint8Array) => ArrayBufferLike
-const byteOffsetOf = Object.getOwnPropertyDescriptor(
-  Object.getPrototypeOf(Uint8Array.prototype),
-  'byteOffset',
-)?.get as (this: Uint8Array) => number
+const byteLengthOf = builtInGetter('byteLength')
+const bufferOf = builtInGetter('buffer')
+const byteOffsetOf = builtInGetter('byteOffset')
+
+/** Returns the getter that all typed arrays inherit for a property. */
+function builtInGetter<Name extends keyof Uint8Array>(name: Name): (this: Uint8Array) => Uint8Array[Name] {
+  const descriptor = Object.getOwnPropertyDescriptor(Object.getPrototypeOf(Uint8Array.prototype), name)
+  return descriptor?.get as (this: Uint8Array) => Uint8Array[Name]
+}
 
 /** Checks for an integer from `min` to `max`. The default range is that of a C `int`. */
 export function integer(name: string, value: unknown, min: number = INT_MIN, max: number = INT_MAX): number {

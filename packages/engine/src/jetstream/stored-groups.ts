@@ -80,11 +80,13 @@ export class StoredGroups {
     ])
     const record = stored && unpackRecord(stored.data)
     if (record?.state === 'value') return splitGroup(record)
-    if (task !== null && record?.state === 'begun' && !isUnstarted(record, task.seq)) return null
+    const isRunning = task !== null && record?.state === 'begun' && !isUnstarted(record, task.seq)
+    if (isRunning) return null
 
     const claim = packClaim(task?.seq ?? record?.task ?? 0)
-    if (!(await this.#write(group, { claim, replaced: stored?.seq ?? 0 }, signal)))
-      return this.#tryClaim(group, signal)
+    const isUnchanged = await this.#write(group, { claim, replaced: stored?.seq ?? 0 }, signal)
+    if (!isUnchanged) return this.#tryClaim(group, signal)
+
     if (task !== null) await store.removeTask(task.seq, signal)
     // Without a claim, the group may have finished since it was read
     return this.#mayWriteRecords ? [] : splitGroup(await store.readRecord(group, signal))

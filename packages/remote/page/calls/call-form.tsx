@@ -38,7 +38,8 @@ export function CallForm({ callee, name, method }: CallFormProps): VNode {
     file: null,
   })
   const { outcome, start, stop } = useCall()
-  const names = method ? parametersOf(method).map((each) => each.name) : []
+
+  // The call that the draft describes
   const hiddenArgument = mode === 'File' ? findFixedUploadParameter(method) : undefined
   const fields = new URLSearchParams(
     [...values].filter(([each, value]) => value !== '' && each !== hiddenArgument),
@@ -51,12 +52,16 @@ export function CallForm({ callee, name, method }: CallFormProps): VNode {
     query: mode === 'File' ? fields : new URLSearchParams(),
     missingArgument: mode === 'JSON' && method ? findMissingArgument(method, json) : undefined,
   }
+
+  const parameters = method ? parametersOf(method) : []
+  const showsFields = mode === 'Fields' || (mode === 'File' && parameters.length > 1)
   const isRefused = outcome?.status?.startsWith('400') && hasSameArguments(outcome.call, call)
   const isRunning = outcome?.phase === 'waiting' || outcome?.phase === 'streaming'
   const submit = (event: Event): void => {
     event.preventDefault()
     start(call)
   }
+
   return (
     <>
       <form class="card form" onSubmit={submit}>
@@ -68,24 +73,8 @@ export function CallForm({ callee, name, method }: CallFormProps): VNode {
             <Text>{method.docstring}</Text>
           </p>
         )}
-        {method && (
-          <fieldset class="modes">
-            <legend>Arguments as</legend>
-            {MODES.map((each) => (
-              <label key={each}>
-                <input
-                  type="radio"
-                  name="mode"
-                  value={each}
-                  checked={each === mode}
-                  onChange={() => change({ mode: each })}
-                />{' '}
-                {each}
-              </label>
-            ))}
-          </fieldset>
-        )}
-        {method && (mode === 'Fields' || (mode === 'File' && names.length > 1)) && (
+        {method && <ModeChoice mode={mode} change={change} />}
+        {method && showsFields && (
           <Fields
             method={method}
             values={values}
@@ -95,17 +84,7 @@ export function CallForm({ callee, name, method }: CallFormProps): VNode {
             issues={isRefused ? (outcome?.failure?.issues ?? []) : null}
           />
         )}
-        {mode === 'JSON' && (
-          <label>
-            An object with arguments by name, or an array
-            <textarea
-              rows={5}
-              spellcheck={false}
-              value={json}
-              onInput={({ currentTarget }) => change({ json: currentTarget.value })}
-            />
-          </label>
-        )}
+        {mode === 'JSON' && <JsonInput json={json} change={change} />}
         {/* biome-ignore lint/a11y/noLabelWithoutControl: FileInput is a control */}
         <label hidden={mode !== 'File'}>
           <span>
@@ -125,6 +104,42 @@ export function CallForm({ callee, name, method }: CallFormProps): VNode {
       {outcome && <Result outcome={outcome} method={name} />}
       <Curl command={buildCurlCommand(call)} />
     </>
+  )
+}
+
+type ChangeDraft = (changes: Partial<Draft>) => void
+
+function ModeChoice({ mode, change }: { mode: Mode; change: ChangeDraft }): VNode {
+  return (
+    <fieldset class="modes">
+      <legend>Arguments as</legend>
+      {MODES.map((each) => (
+        <label key={each}>
+          <input
+            type="radio"
+            name="mode"
+            value={each}
+            checked={each === mode}
+            onChange={() => change({ mode: each })}
+          />{' '}
+          {each}
+        </label>
+      ))}
+    </fieldset>
+  )
+}
+
+function JsonInput({ json, change }: { json: string; change: ChangeDraft }): VNode {
+  return (
+    <label>
+      An object with arguments by name, or an array
+      <textarea
+        rows={5}
+        spellcheck={false}
+        value={json}
+        onInput={({ currentTarget }) => change({ json: currentTarget.value })}
+      />
+    </label>
   )
 }
 

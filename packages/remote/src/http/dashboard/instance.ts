@@ -80,17 +80,21 @@ export class Instance {
   /** Applies a changed or newly registered record. */
   update(record: NameRecord): void {
     const wasClean = this.state === 'gone'
-    if (record.boot !== this.#record.boot || this.unregisteredAt !== null) {
+    const hasRestarted = record.boot !== this.#record.boot
+    const hasReturned = this.unregisteredAt !== null
+
+    if (hasRestarted || hasReturned) {
       if (wasClean) this.#tablePoller.clear()
       this.pause()
       this.#wasProblem = false
       this.#outage.record(null, 0)
     }
-    if (record.boot !== this.#record.boot) {
+    if (hasRestarted) {
       for (const each of this.#allSeries()) each.restart(performance.now())
       this.methods = []
       this.#restarts.add(record.boot, { wasClean })
     }
+
     if (serialiseProberInputs(record) !== serialiseProberInputs(this.#record)) this.#prober = null
     this.#record = record
     this.unregisteredAt = null
@@ -170,10 +174,13 @@ export class Instance {
       .filterMetrics(this.#record, metrics)
       .filter((each) => !this.#isOwnCall(each))
     this.series.add(now, sumCounts(this.methods), mergeSlots(this.methods))
+    this.#recordMethodSeries(now)
+  }
 
-    const series = new Map(
-      now < this.detailedUntil ? this.methods.map((each) => [each, this.seriesOf(each)]) : [],
-    )
+  /** Extends the series of the current methods while details are wanted, and drops all other series. */
+  #recordMethodSeries(now: number): void {
+    const methods = now < this.detailedUntil ? this.methods : []
+    const series = new Map(methods.map((each) => [each, this.seriesOf(each)]))
     this.#methodSeries.clear()
     for (const [method, each] of series) {
       each.add(now, sumCounts([method]), mergeSlots([method]))
@@ -239,7 +246,8 @@ export class Instance {
     const up = this.#lastProbe?.up
     if (up === false) return 'down'
     if (this.unregisteredAt !== null) return this.#stateAfterLeaving(this.unregisteredAt)
-    if (up !== true) return up === null ? 'unknown' : 'checking'
+    if (up === undefined) return 'checking'
+    if (up === null) return 'unknown'
 
     if (this.series.verdict === 'failing') return 'failing'
     return describeTableProblems(this.#tablePoller).length > 0 ? 'warning' : 'up'

@@ -3,6 +3,9 @@
 // A daemon that shuts down refuses the calls that are in transit, and the client sends them again. Its notice
 // arrives before these refusals, so a new call could reach the successor first. New calls therefore wait here
 // until the old daemon has read everything, and each refused call takes its earlier place in front of them.
+//
+// Calls can also wait in the old daemon's channel, for a successor at the same address. If the successor has another
+// address, the first call that goes there brings those calls back into the line.
 
 import { withTimeout } from '../common/waiting.ts'
 import type { Channel } from './channel.ts'
@@ -27,10 +30,37 @@ export class WaitingLine {
   #first: Place | undefined
   #last: Place | undefined
   #lastInserted: Place | undefined
+  /** The channel and id of the last call that a daemon could refuse. */
+  #lastChannel: Channel | undefined
+  #lastId = 0
 
   /** Whether a new call may be sent on this channel at once. */
   isFreeFor(channel: Channel | null): boolean {
-    return this.#first === undefined && channel?.handover === undefined
+    return this.#isTurnOf(undefined, channel)
+  }
+
+  /** Records a call that has left the line, or has not had to wait. */
+  noteStarted(channel: Channel, id: number): void {
+    this.#lastChannel = channel
+    this.#lastId = id
+  }
+
+  /** Whether the last call was started on this channel, and the daemon could still refuse it. */
+  mayBeRefusedAt(channel: Channel): boolean {
+    return channel === this.#lastChannel && channel.link.pendingCalls.has(this.#lastId)
+  }
+
+  #isTurnOf(place: Place | undefined, channel: Channel | null): boolean {
+    if (channel && channel !== this.#lastChannel) this.#recallFromFailingChannel()
+    return place === this.#first && channel?.handover === undefined
+  }
+
+  /** The calls that are redirected take their places synchronously. */
+  #recallFromFailingChannel(): void {
+    const channel = this.#lastChannel
+    if (!channel?.isFailing) return
+    this.#lastChannel = undefined
+    channel.redirectWaitingCalls()
   }
 
   /**
@@ -50,7 +80,7 @@ export class WaitingLine {
     const place = this.#insert(call.createdAt)
     try {
       const channel = await limit(Promise.resolve(picked))
-      while (channel && (channel.handover || place !== this.#first))
+      while (channel && !this.#isTurnOf(place, channel))
         await limit(channel.handover ?? waitUntilFirst(place))
       // The result is not awaited, so the place is free as soon as the call has been sent
       return start(channel) as Awaited<Result>

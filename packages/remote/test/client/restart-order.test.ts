@@ -115,12 +115,33 @@ describe('the calls of one proxy during a graceful restart', function () {
     assert.deepEqual(begun, [0, 1])
   })
 
-  for (const way of ['connect', 'locate'] as const)
-    it(`keep their order through many restarts under a stream of calls, with ${way}`, async () => {
+  for (const [name, make] of Object.entries(KINDS))
+    it(`keep their order if ${name} waits at the old address, and the successor has another`, async () => {
+      const nameserver = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' })).address
+      const address = await freeAddress()
+      const first = await start(address, nameserver)
+      const com = context({ nameserver, connectTimeout: 80_000, timeout: 80_000 })
+      const proxy = await com.locate<typeof service>(NAME)
+      await first.close()
+      const calls = [make(proxy, 0), proxy.set(1)]
+      await assert.rejects(call(proxy, { timeout: 200 }).set(-1), { name: 'ServiceNotAvailable' })
+
+      await start('tcp://127.0.0.1:*', nameserver)
+      await Promise.all([...calls, proxy.set(2)])
+      assert.deepEqual(begun, [0, 1, 2])
+    })
+
+  const WAYS = [
+    { way: 'connect', port: 'the same port' },
+    { way: 'locate', port: 'the same port' },
+    { way: 'locate', port: 'a new port' },
+  ]
+  for (const { way, port } of WAYS)
+    it(`keep their order through many restarts under a stream of calls, with ${way} and ${port}`, async () => {
       const random = new Random(SEED)
       const nameserver =
         way === 'locate' ? also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' })).address : undefined
-      const address = await freeAddress()
+      const address = port === 'a new port' ? 'tcp://127.0.0.1:*' : await freeAddress()
       let current = await start(address, nameserver)
       const proxy = nameserver
         ? await context({ nameserver }).locate<typeof service>(NAME)

@@ -30,24 +30,16 @@ export class WaitingLine {
   #first: Place | undefined
   #last: Place | undefined
   #lastInserted: Place | undefined
-  /** The channel and id of the last call that a daemon could refuse. */
   #lastChannel: Channel | undefined
-  #lastId = 0
 
   /** Whether a new call may be sent on this channel at once. */
   isFreeFor(channel: Channel | null): boolean {
     return this.#isTurnOf(undefined, channel)
   }
 
-  /** Records a call that has left the line, or has not had to wait. */
-  noteStarted(channel: Channel, id: number): void {
+  /** Records the channel of a call that has left the line, or has not had to wait. */
+  noteStarted(channel: Channel): void {
     this.#lastChannel = channel
-    this.#lastId = id
-  }
-
-  /** Whether the last call was started on this channel, and the daemon could still refuse it. */
-  mayBeRefusedAt(channel: Channel): boolean {
-    return channel === this.#lastChannel && channel.link.pendingCalls.has(this.#lastId)
   }
 
   #isTurnOf(place: Place | undefined, channel: Channel | null): boolean {

@@ -22,6 +22,8 @@ export interface PendingCall {
   /** Whether the call is valid only in the session in which it was made. */
   readonly inSession: boolean
   readonly isCast: boolean
+  /** See {@link CallPolicy.follows}. */
+  readonly follows: number | undefined
   readonly canRetry: boolean
   /** The ids of the pipelined calls on this call's result. */
   chained: number[] | undefined
@@ -90,4 +92,6 @@ export interface CallPolicy {
    * has no `ttl`.
    */
   isCast?: boolean | undefined
+  /** The id of an earlier call. A peer that shuts down refuses this one-way batch only if it has refused that call. */
+  follows?: number | undefined
 }

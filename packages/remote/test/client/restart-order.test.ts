@@ -90,6 +90,40 @@ describe('the calls of one proxy during a graceful restart', function () {
       assert.deepEqual(begun, [0, 1, 2, 3, 4, 5])
     })
 
+  it('keep their order if a plain one-way call follows one that is still unconfirmed', async () => {
+    const first = await start(await freeAddress())
+    const line = also(new Forwarder(first.address))
+    const released = Promise.withResolvers<void>()
+    const followed = Promise.withResolvers<void>()
+    let sent = ''
+    line.through = (direction) =>
+      mapChunks(async (chunk) => {
+        if (direction === 'toClient') {
+          if (begun.length > 0) await followed.promise
+          return chunk
+        }
+        sent += chunk
+        if (chunk.includes('BATCH')) await released.promise
+        return chunk
+      })
+    const proxy = context({ timeout: 80_000 }).connect<typeof service>(await line.start(), NAME)
+    await ping(proxy)
+
+    const accepted = proxy.set(0)
+    await until(() => begun.length > 0)
+    oneway(proxy).set(1)
+    followed.resolve()
+    await accepted
+    oneway(proxy).set(2)
+    const closing = first.close()
+    released.resolve()
+
+    await closing
+    assert.deepEqual(begun, [0, 1, 2])
+    // A batch costs several times as much, so a stream of one-way calls must not keep using them
+    assert.deepEqual(sent.match(/BATCH|CAST/g), ['BATCH', 'CAST'])
+  })
+
   it('can time out or be cancelled while they wait for their turn', async () => {
     const first = await start(await freeAddress())
     const successor = await start(await freeAddress())

@@ -240,6 +240,11 @@ typedef struct {
 typedef void zmq_foreign_peer_fn (const char *endpoint, const char *peer);
 ZMQ_CZMQ_EXPORT void zmq_set_foreign_peer_handler (zmq_foreign_peer_fn *handler);
 
+//  name-lost-sender
+
+//  Get, as a string: the address of the first sender that has left without its mark, or "". inproc has none.
+#define ZMQ_CZMQ_LOST_SENDER 0x637a30
+
 #ifdef __cplusplus
 }
 #endif

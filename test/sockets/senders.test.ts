@@ -234,6 +234,20 @@ describePatched('the option senders', () => {
   })
 })
 
+describePatched('the error for a lost sender', () => {
+  afterEach(closeAll)
+
+  it('names the address of that sender', async () => {
+    const pull = open(new Pull({ senders: 2 }))
+    const push = open(new Push())
+    await join(pull, push)
+    const [peer] = await pull.waitForPeers(1)
+    await push.waitForPeers(1)
+    push.close()
+    await assert.rejects(pull.receive(), ({ message }) => message.includes(`the sender at ${peer?.address} has left`))
+  })
+})
+
 describePatched('drain, after a sender has left without end,', () => {
   afterEach(closeAll)
 

@@ -61,3 +61,4 @@ export const EVENT_HANDLER = 0x637a20
 export const EVENT_HANDLERS = 0x637a21
 export const JOIN = 0x637a28
 export const ALLOW_ZMTP1 = 0x637a2a
+export const LOST_SENDER = 0x637a30

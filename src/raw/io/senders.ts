@@ -7,13 +7,14 @@ import {
   EXPECT_DEPARTURES,
   EXPECT_MARKS,
   JOINED_SENDERS,
+  LOST_SENDER,
   SENDERS_DISCARDED,
   SENDERS_LEFT,
   SENDERS_MARKED,
   SENDERS_OPEN,
   SENDERS_STATE,
 } from './libzmq-additions.ts'
-import { readInteger, writeInteger } from './socket-option-access.ts'
+import { readInteger, readText, writeInteger } from './socket-option-access.ts'
 
 /**
  * - `open`: a sender has not ended, or libzmq still has messages
@@ -41,6 +42,11 @@ export function countEndedSenders(socket: Pointer): number {
 /** Includes the senders that have left. It is 0 for other socket types. */
 export function countJoinedSenders(socket: Pointer): number {
   return readInteger(socket, JOINED_SENDERS) ?? 0
+}
+
+/** Returns the address of the first sender that has left without its mark; '' if it has none, as over inproc. */
+export function findLostSender(socket: Pointer): string {
+  return readText(socket, LOST_SENDER)
 }
 
 /** Expects no further sender, so receives no longer fail with `EPIPE`. This processes the socket's commands. */

@@ -1,6 +1,7 @@
 // The errors of a receiver that lacks messages of its senders.
 
 import { CzmqError } from '../../common/errors.ts'
+import { findLostSender } from '../../raw/io/senders.ts'
 import { describeOversizedFrame, omitOversizedWarning } from '../../raw/records/oversized-frames.ts'
 import type { Core } from './core.ts'
 import { describeSocket } from './describe-socket.ts'
@@ -14,9 +15,12 @@ export function throwIfOversized({ pointer }: Core): void {
 }
 
 export function lostSenderError(core: Core): CzmqError {
+  const address = findLostSender(core.pointer)
+  // The connecting end of an ipc connection has no path
+  const sender = /:\/\/./.test(address) ? `the sender at ${address}` : 'a sender'
   return new CzmqError(
     'ECONNRESET',
-    `ECONNRESET: ${describeSocket(core)} may lack messages, because a sender has left before its end. ` +
+    `ECONNRESET: ${describeSocket(core)} may lack messages, because ${sender} has left before its end. ` +
       "Look at that sender's output: it has failed, has lost its connection, or does not call end(). " +
       'Set endOnLeave only for senders that never call end(), such as other libraries, because a crash then counts as an end',
   )

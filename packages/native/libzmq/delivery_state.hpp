@@ -54,6 +54,9 @@ struct delivery_state_t
     //  For a receiver: whether this connection is an open sender.
     bool awaits_mark = false;
 
+    //  Whether it has filled the queue, and its input has not run out since.
+    bool is_lagging = false;
+
     //  For a sender. Each connection passes through these in their order.
     enum
     {

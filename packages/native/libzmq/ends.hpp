@@ -37,6 +37,9 @@ struct senders_t
     atomic_counter_t joined, open, marked, left;
     atomic_value_t has_discarded{0};
 
+    //  How many open senders have input that waits behind a full queue.
+    atomic_counter_t lagging;
+
     int count_ended () const
     {
         return static_cast<int> (marked.get ()
@@ -48,6 +51,14 @@ struct senders_t
     {
         const int count = abs (expected.load ());
         return count != 0 && count_ended () >= count;
+    }
+
+    //  Whether that may be so, because the missing marks may be unread input.
+    bool may_have_ended () const
+    {
+        const int count = abs (expected.load ());
+        return count != 0 && lagging.get () > 0
+               && static_cast<int> (open.get ()) + count_ended () >= count;
     }
 
     //  Whether a receiver that expects senders can no longer get everything.

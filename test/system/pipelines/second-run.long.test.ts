@@ -15,9 +15,8 @@ function drawPlan(random: Random): TwoRunsPlan {
   const binder = random.pick('source', 'sink')
   const drawDelay = (): number => random.pick(0, 0, 30, 250)
 
-  // Over ipc://, the first source cannot finish while its sink's queue is full. And a bound sink cannot know of a mark
-  // that is behind its full queue, so it accepts the next source as a further sender
-  const mustFitQueue = firstRun === 'busy' && (transport === 'ipc' || binder === 'sink')
+  // Over ipc://, the first source cannot finish while its sink's queue is full
+  const mustFitQueue = firstRun === 'busy' && transport === 'ipc'
   return {
     firstRun,
     transport,

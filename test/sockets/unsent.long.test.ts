@@ -11,6 +11,10 @@ const SEND_IDLE_SOURCE =
   "void push.sendMany((async function* () { yield 'line'; await new Promise(() => {}) })()).catch(() => {});"
 const TURN = 'await new Promise((resolve) => setTimeout(resolve, 10));'
 
+const closeAndExit = (messages: string): string =>
+  `async function main() { using push = new Push(); push.connect(address); void push.sendMany(${messages}) }
+  main().then(() => { ${EXIT} })`
+
 describePatched('exit, with messages that JavaScript still holds,', function () {
   this.timeout(180_000)
   itConcurrently({
@@ -43,6 +47,10 @@ describePatched('exit, with messages that JavaScript still holds,', function () 
       1,
       "process.on('SIGTERM', () => process.exit(0)); process.kill(process.pid, 'SIGTERM')",
     ),
+    'stops it at a crash that first closes the socket': stopsBatch(
+      1,
+      "{ using closing = push; throw new Error('wrong batch') }",
+    ),
     'stops it at a crash': stopsBatch(1, "throw new Error('wrong batch')"),
 
     'fails a Push without a peer': ends('fails', `${WITHOUT_PEER} ${SEND_ALL} ${EXIT}`),
@@ -70,6 +78,20 @@ describePatched('exit, with messages that JavaScript still holds,', function () 
       'is silent',
       `const push = v5.socket('push'); push.bindSync('tcp://127.0.0.1:*')
       push.send('line', 0, () => { ${EXIT} }); setImmediate(() => push.close())`,
+    ),
+    "fails if it hides that a close has cut sendMany's array": ends('fails', closeAndExit('lines')),
+    'fails if it hides that a close has cut an async iterable': ends(
+      'fails',
+      closeAndExit('ReadableStream.from(lines)'),
+    ),
+    'is silent if the handler of that sendMany exits': ends(
+      'is silent',
+      `${CONNECTED} queueMicrotask(() => push.close()); try { await push.sendMany(lines) } catch { ${EXIT} }`,
+    ),
+    'fails for the rest of an array whose call was just aborted': ends(
+      'fails',
+      `${CONNECTED} const stop = new AbortController()
+      void push.sendMany(lines, { signal: stop.signal }); stop.abort(); ${EXIT}`,
     ),
     "fails for the rest of sendMany's iterator": ends(
       'fails',

@@ -1,7 +1,7 @@
 // Adds the messages that JavaScript still holds at a socket's close to libzmq's account of delivery. The account knows
 // whether that is a loss, by the socket's type and linger.
 
-import { queueMicrotask } from '../../common/timers.ts'
+import { queueMicrotask, setImmediate } from '../../common/timers.ts'
 import { addExitHook, removeExitHook } from '../../handles/exit-hook.ts'
 import { isExiting, printDiscarded } from '../../raw/closing/exit-wait.ts'
 import { LINGER } from '../../raw/generated/constants.ts'
@@ -10,8 +10,13 @@ import { readInteger } from '../../raw/io/socket-option-access.ts'
 import type { Pointer } from '../../raw/types.ts'
 import type { MessageLike } from './frames.ts'
 
-/** What a close leaves unsent: nothing, messages whose calls or callbacks are about to fail, or messages without any. */
-export type Unsent = 'nothing' | 'failing' | 'lost'
+/**
+ * What a close leaves unsent:
+ * - `failing`: messages whose calls or callbacks are about to fail
+ * - `failing later`: messages whose call fails only after {@link awaitForgiveness}
+ * - `lost`: messages without a call
+ */
+export type Unsent = 'nothing' | 'failing' | 'failing later' | 'lost'
 
 /** Gives libzmq a message beyond the high-water mark, and returns whether it was taken. */
 export type Pass = (message: MessageLike | MessageLike[]) => boolean
@@ -39,11 +44,21 @@ export function countUnsent(socket: Pointer, endCalls: () => readonly Unsent[]):
 
   const hook = { end: () => release({ hasUnsent: true }) }
   addExitHook(hook)
-  forgive = () => {
+  const dropLoss = (): void => {
     if (isExiting()) return
     removeExitHook(hook)
     release({ hasUnsent: false })
   }
+  if (unsent.includes('failing later')) setImmediate(dropLoss)
+  else forgive = dropLoss
+}
+
+/**
+ * Resolves once the messages that are `failing later` no longer count as lost. Their call then fails in a turn of the
+ * event loop of its own. So an exit either counts the loss, or follows the call's handler or its unhandled rejection.
+ */
+export function awaitForgiveness(): Promise<void> {
+  return new Promise((resolve) => setImmediate(resolve))
 }
 
 /** A system's libzmq has no account, so the loss is only printed. */

@@ -2,7 +2,7 @@
 
 import { internals, type Socket } from '../base/socket.ts'
 import { onEmptyLoop } from '../io/empty-loop.ts'
-import type { Backlog } from '../io/unsent.ts'
+import type { Backlog, Unsent } from '../io/unsent.ts'
 import { checkWaitOptions, Waiter, type WaitOptions } from '../io/waiting.ts'
 
 const WAIT_FOR_ITERABLE = { description: 'the wait of sendMany for its iterable' }
@@ -13,11 +13,14 @@ export type Send<M> = (message: M) => Promise<void>
 /**
  * Sends the messages of an async iterator. The iterator may never yield its next message, so the wait for it
  * is also ended by the signal, by the timeout, and by closing the socket.
+ *
+ * @param giveUp - Returns how the messages count that a close leaves unsent.
  */
 export async function sendAsyncIterator<M>(
   socket: Socket,
   messages: AsyncIterator<M>,
   send: Send<M>,
+  giveUp: () => Unsent,
   options: WaitOptions | undefined,
 ): Promise<void> {
   const { core, sender } = internals(socket)
@@ -29,7 +32,7 @@ export async function sendAsyncIterator<M>(
   const stopWatching = onEmptyLoop(() => {
     if (source === 'awaited') source = 'dry'
   })
-  const backlog: Backlog = (pass) => (pass && source === 'dry' ? 'nothing' : 'failing')
+  const backlog: Backlog = (pass) => (pass && source === 'dry' ? 'nothing' : giveUp())
   sender.lastMessages.backlogs.add(backlog)
 
   const sendAll = async (timeout: number): Promise<void> => {

@@ -244,7 +244,9 @@ describePatched('the error for a lost sender', () => {
     const [peer] = await pull.waitForPeers(1)
     await push.waitForPeers(1)
     push.close()
-    await assert.rejects(pull.receive(), ({ message }) => message.includes(`the sender at ${peer?.address} has left`))
+    await assert.rejects(pull.receive(), ({ message }) =>
+      message.includes(`the sender at ${peer?.address} has left`),
+    )
   })
 })
 

@@ -10,7 +10,7 @@ resources:
 # Add newName, with the name of the image in your registry
 images:
   - name: czmq-example
-    newTag: 0.6.0
+    newTag: 0.7.0
 
 configMapGenerator:
   - name: environment

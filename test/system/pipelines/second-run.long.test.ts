@@ -35,7 +35,9 @@ function judge({ firstRun, counts }: TwoRunsPlan, outcomes: RunOutcome[]): void 
   for (const [run, { source, sink, received }] of outcomes.entries()) {
     if (sink !== 'ended') continue
     // If the first source still has its address, the second fails visibly, and the new stages finish the first run
-    const origin = source === 'EADDRINUSE' ? 0 : run
+    // So does the first run's middle stage, if the new sink comes within its timeout. The second source then never ends
+    const isLeftOver = firstRun === 'waiting' && source === 'EAGAIN' && received[0]?.[0] === 0
+    const origin = source === 'EADDRINUSE' || isLeftOver ? 0 : run
     const expected = Array.from({ length: counts[origin] ?? 0 }, (_, number) => [origin, number])
     const sorted = received.toSorted(([, one = 0], [, other = 0]) => one - other)
     assert.ok(JSON.stringify(sorted) === JSON.stringify(expected), `a wrong result in run ${run}`)

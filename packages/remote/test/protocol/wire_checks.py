@@ -5,9 +5,8 @@ import math
 import sys
 import unittest
 
-from wire_client import RemoteError, Session, Tagged, locate
-
 import zmq
+from wire_client import RemoteError, Session, Tagged, locate
 
 NAMESERVER = sys.argv.pop()
 NAME = 'com.foo.wire'

@@ -9,8 +9,8 @@ import { closeAll, eventsOf, nextEvent, open, upTo } from './ends.ts'
 
 const tasksOf = (run: string): string[] => upTo(500).map((index) => `${run} ${index}`)
 
-async function collect(pull: Pull): Promise<string[]> {
-  return await Array.fromAsync(pull, String)
+function collect(pull: Pull): Promise<string[]> {
+  return Array.fromAsync(pull, String)
 }
 
 /** Resolves when a connection of the socket ends, and rejects if one finishes its handshake first. */

@@ -11,8 +11,10 @@ const SEND_IDLE_SOURCE =
   "void push.sendMany((async function* () { yield 'line'; await new Promise(() => {}) })()).catch(() => {});"
 const TURN = 'await new Promise((resolve) => setTimeout(resolve, 10));'
 
-const closeAndExit = (messages: string): string =>
-  `async function main() { using push = new Push(); push.connect(address); void push.sendMany(${messages}) }
+const WRITE_ALL = 'const stream = toWritable(push); for (const line of lines) stream.write(line);'
+
+const closeAndExit = (statements: string): string =>
+  `async function main() { using push = new Push(); push.connect(address); ${statements} }
   main().then(() => { ${EXIT} })`
 
 describePatched('exit, with messages that JavaScript still holds,', function () {
@@ -79,10 +81,13 @@ describePatched('exit, with messages that JavaScript still holds,', function () 
       `const push = v5.socket('push'); push.bindSync('tcp://127.0.0.1:*')
       push.send('line', 0, () => { ${EXIT} }); setImmediate(() => push.close())`,
     ),
-    "fails if it hides that a close has cut sendMany's array": ends('fails', closeAndExit('lines')),
+    "fails if it hides that a close has cut sendMany's array": ends(
+      'fails',
+      closeAndExit('void push.sendMany(lines)'),
+    ),
     'fails if it hides that a close has cut an async iterable': ends(
       'fails',
-      closeAndExit('ReadableStream.from(lines)'),
+      closeAndExit('void push.sendMany(ReadableStream.from(lines))'),
     ),
     'is silent if the handler of that sendMany exits': ends(
       'is silent',
@@ -118,13 +123,26 @@ describePatched('exit, with messages that JavaScript still holds,', function () 
       'is silent',
       `${CONNECTED} toWritable(push, { autoClose: true }).write('line'); ${EXIT}`,
     ),
-    "fails for a Node stream's buffer": ends(
-      'fails',
-      `${CONNECTED} const stream = toWritable(push); for (const line of lines) stream.write(line); ${EXIT}`,
-    ),
+    "fails for a Node stream's buffer": ends('fails', `${CONNECTED} ${WRITE_ALL} ${EXIT}`),
     "fails for a web stream's buffer": ends(
       'fails',
       `${CONNECTED} const writer = writableStream(push).getWriter(); void writer.write('line'); ${EXIT}`,
+    ),
+    "fails if it hides that a close has cut a Node stream's buffer": ends('fails', closeAndExit(WRITE_ALL)),
+    "fails if it hides that a close has cut a web stream's buffer": ends(
+      'fails',
+      closeAndExit(
+        'const writer = writableStream(push).getWriter(); for (const line of lines) void writer.write(line)',
+      ),
+    ),
+    "is silent if the listener of that Node stream's error exits": ends(
+      'is silent',
+      `${CONNECTED} ${WRITE_ALL} stream.on('error', () => { ${EXIT} }); push.close()`,
+    ),
+    "is silent if the handler of that web stream's write exits": ends(
+      'is silent',
+      `${CONNECTED} const writing = writableStream(push).getWriter().write('line'); push.close()
+      try { await writing } catch { ${EXIT} }`,
     ),
     'is silent for streams that have sent everything': ends(
       'is silent',

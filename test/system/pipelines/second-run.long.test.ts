@@ -35,8 +35,8 @@ function judge({ firstRun, counts }: TwoRunsPlan, outcomes: RunOutcome[]): void 
   for (const [run, { source, sink, received }] of outcomes.entries()) {
     if (sink !== 'ended') continue
     // If the first source still has its address, the second fails visibly, and the new stages finish the first run
-    // So does the first run's middle stage, if the new sink comes within its timeout. The second source then never ends
-    const isLeftOver = firstRun === 'waiting' && source === 'EAGAIN' && received[0]?.[0] === 0
+    // They also do so if the second source starts late. That source then finds no receiver, and never ends
+    const isLeftOver = firstRun === 'waiting' && source === 'stopped' && received[0]?.[0] === 0
     const origin = source === 'EADDRINUSE' || isLeftOver ? 0 : run
     const expected = Array.from({ length: counts[origin] ?? 0 }, (_, number) => [origin, number])
     const sorted = received.toSorted(([, one = 0], [, other = 0]) => one - other)

@@ -21,7 +21,7 @@ export interface TwoRunsPlan {
   readonly delays: Readonly<Record<'source' | 'middle' | 'sink', number>>
 }
 
-/** The outcome of a stage is `ended`, or the code of its error. */
+/** The outcome of a stage is `ended`, `stopped` by the supervisor, or the code of its error. */
 export interface RunOutcome {
   source: string
   sink: string
@@ -82,15 +82,23 @@ export class TwoRuns {
     const firstSource = settle(this.#runSource(0, bindTo(input)))
     const firstMiddle = settle(this.#runMiddle(input, output, overlap))
 
-    const secondSource = settle(delay(delays.source).then(() => this.#runSource(1, bindTo(input))))
+    const sourceStart = delay(delays.source)
+    let isStopped = false
+    const secondSource = settle(sourceStart.then(() => this.#runSource(1, bindTo(input)))).then((outcome) =>
+      isStopped && outcome !== 'hangs' ? 'stopped' : outcome,
+    )
     const secondMiddle = settle(
       delay(delays.middle).then(() => this.#runMiddle(input, output, STAGE_TIMEOUT_MS)),
     )
-    const secondSink = delay(delays.sink).then(() => this.#runSink(bindTo(output)))
+    // Runs have no names, so a sink that comes within the old stage's timeout would count that stage as its sender
+    const secondSink = Promise.all([firstMiddle, delay(delays.sink)]).then(() =>
+      this.#runSink(bindTo(output)),
+    )
 
-    // Like a supervisor, this stops the stages that have no partner left
-    await Promise.all([firstMiddle, secondMiddle])
+    // Like a supervisor, this stops the stages that have no partner left. It can only stop a source that has started
+    await Promise.all([firstMiddle, secondMiddle, sourceStart])
     await Promise.race([secondSink, delay(STAGE_TIMEOUT_MS)])
+    isStopped = true
     this.#closeSockets()
     return [
       { source: await firstSource, sink: 'never started', received: [] },

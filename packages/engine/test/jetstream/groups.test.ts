@@ -3,11 +3,11 @@
 import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type NatsConnection } from '@nats-io/transport-node'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { Engines, python } from '../../src/index.ts'
+import { CANCEL_CHECK_INTERVAL_MS } from '../../src/jetstream/grouper.ts'
 import { JetStreamQueue, type QueueOptions } from '../../src/jetstream.ts'
 import { range } from '../items.ts'
 import { FedMap, GROUP, type Item, toValues, work } from './fed-map.ts'
@@ -34,6 +34,13 @@ def append(item, numbers):
     if item.get('does') == 'appends':
         numbers.append(item['n'])
     return {'n': item['n'], 'length': len(numbers)}`)
+
+/** Sets `performance.now()` ahead until the result is disposed of. */
+function advanceClock(milliseconds: number): Disposable {
+  const now = performance.now.bind(performance)
+  performance.now = () => now() + milliseconds
+  return { [Symbol.dispose]: () => void Reflect.deleteProperty(performance, 'now') }
+}
 
 describeNats('groups of short tasks', function (nats) {
   this.timeout(180_000)
@@ -118,8 +125,7 @@ describeNats('groups of short tasks', function (nats) {
     void queue.serve(engines)
     await using map = await FedMap.start({ mode, queue, place, log: log() })
     await queue.cancel('a')
-    // The map asks for a cancellation if a second has passed since it last did
-    await delay(1100)
+    using _clock = advanceClock(CANCEL_CHECK_INTERVAL_MS)
     for (const _ of range(10)) {
       map.feed(GROUP)
       await map.read()

@@ -14,11 +14,11 @@ const BEYOND_LIMIT_MS = 13_000
 const STALL_LINE = /^czmq: queued messages were discarded, because a subscriber has taken none for 8 s.*\n$/
 const HEARTBEATS = { heartbeatInterval: 1000, heartbeatTimeout: 60_000 }
 
-/** Code that leaves a backlog without dropping a message. libzmq learns only every 500 messages that its queue has room. */
-const BURST = `for (let sent = 0; sent < ${FIRST + SECOND}; sent += 100) {
-    await feed.sendMany(Array(100).fill(frame))
-    if (sent < ${FIRST}) await new Promise((resolve) => setTimeout(resolve, 300))
-  }`
+/** Returns code that leaves a backlog without dropping a message. The publisher has its default settings again afterwards. */
+const sendAll = (count: number, message: string): string =>
+  `feed.noDrop = true; await feed.sendMany(Array(${count}).fill(${message})); feed.noDrop = false`
+
+const BURST = sendAll(FIRST + SECOND, 'frame')
 /** Code that then publishes beyond the queues. */
 const FLOOD = `${BURST}; await feed.sendMany(Array(2000).fill(frame))`
 
@@ -134,10 +134,7 @@ if (isLinux)
       ),
 
       'exits although a stuck subscriber sends heartbeats, and its system has everything': async () => {
-        const sending = `for (let part = 0; part < 12; part++) {
-            await feed.sendMany(Array(100).fill('line'))
-            await new Promise((resolve) => setTimeout(resolve, 300))
-          }`
+        const sending = sendAll(1200, "'line'")
         const plans = ['', 'await feed.end()'].map((ending) => ({ subscriber: HEARTBEATS, sending, ending }))
         for (const { stderr } of await Promise.all(plans.map(publish)))
           assert.match(stderr, /^czmq: messages may be lost: all bytes had reached the peer's system.*\n$/)

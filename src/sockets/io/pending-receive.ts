@@ -1,5 +1,3 @@
-import type { Consumer } from './consumer.ts'
-
 /** A waiting call. */
 export interface PendingReceive {
   /** Tries to complete the call with a message; returns whether the call is finished. */
@@ -8,7 +6,8 @@ export interface PendingReceive {
   /** For a REQ socket, the sequence number of the last request sent before this call. */
   readonly request: number
   readonly isExclusive: boolean
-  readonly consumer: Consumer | null
+  /** Set for a call of `consume`, which pauses while its function's promise is pending. */
+  readonly consumer: { readonly isPaused: boolean } | null
   /** Whether the call only watches for a message, so that its end gives up no reply. */
   readonly onlyWatches: boolean
 }

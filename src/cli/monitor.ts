@@ -1,5 +1,5 @@
 import { escapeControls } from '../../packages/shared/src/terminal.ts'
-import type { Event } from '../index.ts'
+import { capability, type Event, type Socket } from '../index.ts'
 import { catchSignals, interruption } from './ending.ts'
 import { type EndpointOptions, type Endpoints, resolveEndpoints } from './opening.ts'
 import { printLine, printNotice } from './output.ts'
@@ -37,6 +37,7 @@ export async function monitor(endpoints: readonly string[], options: MonitorOpti
   const { events } = socket
   try {
     socket.linger = 0
+    if (type === 'push') declareAsMonitor(socket)
     if (options.maxMessageSize !== undefined) socket.maxMessageSize = options.maxMessageSize
     await applySecurity(socket, options)
     await attach(socket, targets)
@@ -52,6 +53,12 @@ export async function monitor(endpoints: readonly string[], options: MonitorOpti
   } finally {
     socket.close()
   }
+}
+
+/** Tells a `Pull` that this peer is no sender. The `Pull` would otherwise wait for its end mark, and fail when it leaves. */
+function declareAsMonitor(socket: Socket): void {
+  // A system's libzmq has this option only if it was built with drafts
+  if (capability.draft) socket.metadata = 'X-Monitor:1'
 }
 
 async function attach(

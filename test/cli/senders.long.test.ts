@@ -28,6 +28,20 @@ describePatched('czmq pull --senders', () => {
     )
   })
 
+  it('does not count a monitor that has left, or wait for one that stays', async () => {
+    const pull = czmq('pull', 'tcp://127.0.0.1:*', '--senders', '1')
+    const address = await pull.endpoint()
+    const leaving = czmq('monitor', address, '--type', 'push')
+    const staying = czmq('monitor', address, '--type', 'push')
+    for (const monitor of [leaving, staying]) await monitor.prints(/Z handshake /)
+    leaving.child.kill('SIGINT')
+    await leaving.ended()
+
+    assert.equal((await runCommand('push', address, '--message', 'one')).code, 0)
+    const { code, stdout, stderr } = await pull.ended()
+    assert.deepEqual([code, stdout], [0, 'one\n'], stderr)
+  })
+
   it('is ended by a signal, and reports no failure', async () => {
     const pull = czmq('pull', 'tcp://127.0.0.1:*', '--senders', '1')
     await pull.endpoint()

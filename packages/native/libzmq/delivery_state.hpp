@@ -57,6 +57,9 @@ struct delivery_state_t
     //  Whether it has filled the queue, and its input has not run out since.
     bool is_lagging = false;
 
+    //  Whether the peer of this connection is a monitor instead of a sender.
+    bool is_monitor = false;
+
     //  For a sender. Each connection passes through these in their order.
     enum
     {

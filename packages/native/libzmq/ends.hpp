@@ -17,6 +17,9 @@ namespace zmq
 static const char wants_mark_property[] = "X-Wants-End";
 static const char mark_cmd[] = "\3END";
 
+//  A peer with this property in its handshake sends nothing, and is not counted.
+static const char monitor_property[] = "X-Monitor";
+
 //  How the senders of a receiver have ended. Any thread may use it.
 struct senders_t
 {

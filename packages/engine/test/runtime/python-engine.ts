@@ -3,6 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import type { Readable, Writable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
+import { temporaryFolder } from '../../../../test/helpers/folder.ts'
 import { decodeBody } from '../../src/message/decode.ts'
 import { encode } from '../../src/message/encode.ts'
 import { type ErrorBody, type IncomingMessage, KIND } from '../../src/message/message.ts'
@@ -52,7 +53,7 @@ export class PythonEngine {
   }
 
   static async start({ args = [], env, cwd }: PythonOptions = {}): Promise<PythonEngine> {
-    const child = spawn('python3', [SOURCE, ...args], {
+    const child = spawn('python3', [SOURCE, '--files', temporaryFolder(), ...args], {
       stdio: ['ignore', 'pipe', 'pipe', 'pipe', 'pipe', 'pipe'],
       env: { ...process.env, ...env },
       cwd,

@@ -1,4 +1,4 @@
-// The steps of `install` on one engine, which must be held (holds.ts). engines/install.ts has their order.
+// The steps of `install` on one engine, which must be held (`EngineQueue.hold`). engines/install.ts has their order.
 
 import { FILE_IN_USE, KIND } from '../message/message.ts'
 import type { EngineQueue } from './engine-queue.ts'

@@ -8,7 +8,7 @@ import type { Engine } from '@czmq/engine'
 
 type Language = 'node' | 'python'
 
-const RUNS = 5
+const RUNS = 8
 const ITEMS = Array.from({ length: 200_000 }, (_, index) => index)
 const ARGS = {
   'no args': [],
@@ -44,8 +44,7 @@ async function startContestant(root: string, language: Language) {
   return { engines, measure }
 }
 
-const median = (values: number[] = []) =>
-  Math.round(values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0)
+const median = (values: number[]) => Math.round(values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0)
 
 const roots = [resolve(import.meta.dirname, '../..'), process.argv[2] ?? '.']
 const rows: Record<string, object> = {}
@@ -53,9 +52,12 @@ for (const language of ['node', 'python'] as const) {
   const contestants = await Promise.all(roots.map((root) => startContestant(root, language)))
   for (const [title, args] of Object.entries(ARGS)) {
     const times = contestants.map((): number[] => [])
+    // A run pays for some of its predecessor's garbage, so the order alternates
+    const order = [...contestants.entries()]
     for (let run = 0; run < RUNS; run++)
-      for (const [index, { measure }] of contestants.entries()) times[index]?.push(await measure(args))
-    rows[`${language}, ${title}`] = { 'CPU ms here': median(times[0]), other: median(times[1]) }
+      for (const [index, { measure }] of order.reverse()) times[index]?.push(await measure(args))
+    const [here = 0, other = 0] = times.map(median)
+    rows[`${language}, ${title}`] = { 'CPU ms here': here, other, ratio: Number((here / other).toFixed(2)) }
   }
   for (const { engines } of contestants) await engines.close()
 }

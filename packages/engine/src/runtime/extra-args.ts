@@ -77,11 +77,9 @@ function isSame(original: unknown, value: unknown): boolean {
 
 function isSameRecord(original: Fields, record: Fields): boolean {
   const keys = Object.keys(original)
-  const values = Object.values(original)
   let index = 0
-  // V8 reads `record[key]` fast only for the object that the loop enumerates
   for (const key in record) {
-    if (key !== keys[index] || !isSame(values[index], record[key])) return false
+    if (key !== keys[index] || !isSame(original[key], record[key])) return false
     index++
   }
   return index === keys.length

@@ -166,6 +166,13 @@ describeWithPython('args in Python', () => {
       )
   })
 
+  it('follow an item of named arguments', async () => {
+    await using engines = await Engines.start({ language: 'python', count: 1 })
+    const add = python<Work>('def add(values, amount=0):\n  values[0] += amount\n  return values[0]')
+    const items = [kwargs({}), ...ITEMS.map((amount) => kwargs({ amount }))]
+    deepEqual(await engines.map(add, items, { args: [[100]] }).toArray(), [100, ...SUMS])
+  })
+
   describeWith('pandas', hasPackage('pandas'), 'with pandas', () => {
     it('are as passed if they are tables, and keep the zones of their times', async () => {
       await using engines = await Engines.start({ language: 'python', count: 1 })

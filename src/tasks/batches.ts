@@ -95,6 +95,8 @@ export class Batches {
   /** Frees the slot of a batch that has had its last reply, or whose worker has left. */
   close(batch: Batch): void {
     batch.link.batches.delete(batch.id)
+    // The discarded tables of a Map keep the batch until a full garbage collection, and would keep its tasks, too
+    batch.tasks = []
     this.#discount(batch)
   }
 

@@ -3,9 +3,9 @@
 
 import type { Batch } from './link.ts'
 
-export const WINDOW_TASKS = 8192
-/** After this time, a full window is cleared, so that slow, distant or stuck workers do not hold up the others. */
-export const WINDOW_MS = 10
+export const WINDOW_TASKS = 4096
+/** The batches of a full window expire after this time, so that slow, distant or stuck workers hold up no others. */
+export const WINDOW_MS = 5
 
 /**
  * Batches shrink with the waiting tasks, so that the last ones are spread over the slots that the window can fill.
@@ -17,26 +17,42 @@ export function chooseBatchSize(most: number, waitingCount: number, slots: numbe
   return Math.min(most, Math.ceil(shared / (2 * windowSlots)))
 }
 
-/** Counts the tasks of the batches that were sent since it was last cleared, and have no reply yet. */
+/** Counts the tasks of the recent batches that have no reply yet. */
 export class SendWindow {
-  readonly #batches = new Set<Batch>()
+  /** The number of tasks that each batch counts for. */
+  readonly #shares = new Map<Batch, number>()
   #taskCount = 0
+  /** Whether a batch has expired, and none has been answered in time since. */
+  #isStalled = false
 
   get isFull(): boolean {
     return this.#taskCount >= WINDOW_TASKS
   }
 
+  /**
+   * While replies are quick, a batch of several tasks counts as a full one. When few tasks wait, as at the start of
+   * a map, they would otherwise go to all workers one by one.
+   */
   add(batch: Batch): void {
-    this.#batches.add(batch)
-    this.#taskCount += batch.sent
+    const share = batch.sent > 1 && !this.#isStalled ? batch.link.pace.batchSize : batch.sent
+    this.#shares.set(batch, share)
+    this.#taskCount += share
   }
 
   delete(batch: Batch): void {
-    if (this.#batches.delete(batch)) this.#taskCount -= batch.sent
+    const share = this.#shares.get(batch)
+    if (share === undefined) return
+    this.#shares.delete(batch)
+    this.#taskCount -= share
+    this.#isStalled = false
   }
 
-  clear(): void {
-    this.#batches.clear()
-    this.#taskCount = 0
+  /** Stops counting the batches that were sent up to this time. */
+  expire(time: number): void {
+    for (const batch of this.#shares.keys()) {
+      if (batch.sentAt > time) return
+      this.delete(batch)
+      this.#isStalled = true
+    }
   }
 }

@@ -19,7 +19,7 @@ import { targetOf } from '../../scripts/prebuild/targets.mjs'
 import { describeFailure, thisMachine } from '../../scripts/setup/machine.mjs'
 import { runCode } from '../helpers/child.ts'
 import { describeWith } from '../helpers/describe-with.ts'
-import { freshFolder } from '../helpers/folder.ts'
+import { freshFolder, temporaryFolder } from '../helpers/folder.ts'
 import { itOnLinux } from '../helpers/linux.ts'
 
 const machine = thisMachine()
@@ -58,15 +58,32 @@ describeWith(
     const listBuilds = () => readdirSync(join(folder(), 'czmq/prebuilt'))
     const libraryOf = (project: string) => ownLibraryFile({ ...machine, project })
 
-    // With the sources and objects that setup has cached, only the addon is compiled
-    beforeEach(() => {
-      mkdirSync(join(folder(), 'czmq'))
-      for (const name of ['sources', 'libraries'] as const)
-        symlinkSync(cacheFolder(machine, name), join(folder(), 'czmq', name))
-    })
+    /** Makes a cache that has the user's sources and objects, so that a build compiles only the addon. */
+    function shareObjects(cacheHome: string): void {
+      mkdirSync(join(cacheHome, 'czmq'))
+      for (const name of ['sources', 'libraries'] as const) {
+        mkdirSync(cacheFolder(machine, name), { recursive: true })
+        symlinkSync(cacheFolder(machine, name), join(cacheHome, 'czmq', name))
+      }
+    }
 
-    function createClone(name: string): string {
-      const clone = join(folder(), name)
+    // Setup may have copied a finished binary, whose objects have left the cache. Two clones would both compile them
+    before(async function () {
+      this.timeout(20 * 60_000)
+      const cacheHome = temporaryFolder()
+      shareObjects(cacheHome)
+      const script = join(createClone('clone', cacheHome), 'scripts/prebuild/local.mjs')
+      const { stderr } = await runScript(
+        [script],
+        { XDG_CACHE_HOME: cacheHome },
+        killAt(/Compiling the addon/),
+      )
+      assert.match(stderr, /Compiling/)
+    })
+    beforeEach(() => shareObjects(folder()))
+
+    function createClone(name: string, parent = folder()): string {
+      const clone = join(parent, name)
       for (const path of [...BUILD_INPUTS, ...listNativeFiles(machine)])
         cpSync(join(machine.project, path), join(clone, path), { recursive: true })
       return clone

@@ -4,8 +4,8 @@ export type PrincipalNameType = 'hostBased' | 'userName' | 'krb5Principal'
 /** Options of authentication and encryption. */
 export interface SecurityOptions {
   /**
-   * Whether this socket is a PLAIN server; `false` by default. If the socket uses another mechanism, assigning
-   * `false` leaves that mechanism on.
+   * Whether this socket is a PLAIN server, which asks its clients for a user name and a password; `false` by
+   * default. If the socket uses another mechanism, assigning `false` leaves that mechanism on.
    *
    * C: `ZMQ_PLAIN_SERVER`
    */
@@ -93,7 +93,8 @@ export interface SecurityOptions {
    */
   gssapiPlainText: boolean
   /**
-   * The name type of this socket's principal; `'hostBased'` by default.
+   * Which kind of name `gssapiPrincipal` is: `'hostBased'` (the default) for a name such as `service@host`,
+   * `'userName'` for a local user's name, or `'krb5Principal'` for a full Kerberos name.
    *
    * C: `ZMQ_GSSAPI_PRINCIPAL_NAMETYPE`
    */
@@ -105,10 +106,11 @@ export interface SecurityOptions {
    */
   gssapiServicePrincipalNameType: PrincipalNameType
   /**
-   * A name of up to 255 bytes, by which the authenticator tells its servers apart. A socket without a security
-   * mechanism asks the authenticator only if it has such a name. Assign `''` to a socket that should stay open
-   * in spite of the authenticator's address rules. It is `null` by default, but once you have set a name, you
-   * cannot go back to `null`.
+   * A name for this socket, of up to 255 bytes. One authenticator checks the clients of all sockets in a
+   * context, and tells the sockets apart by this name. If the socket has no security mechanism, its clients
+   * are checked only if it has a name. If the authenticator restricts the clients' IP addresses, but such a
+   * socket should accept all addresses, assign `''`. It is `null` by default, but once you have set a name,
+   * you cannot go back to `null`.
    *
    * C: `ZMQ_ZAP_DOMAIN`
    */
@@ -123,7 +125,7 @@ export interface SecurityOptions {
    */
   zapEnforceDomain: boolean
   /**
-   * This socket's private key for WSS: PEM text; `null` by default. Draft.
+   * This socket's private key for WSS (WebSockets over TLS, `wss://`), as PEM text; `null` by default. Draft.
    *
    * C: `ZMQ_WSS_KEY_PEM`
    */

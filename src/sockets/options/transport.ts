@@ -16,20 +16,21 @@ export interface TransportOptions {
   tcpKeepalive: number
   /**
    * How many keepalive probes may go unanswered before the connection is closed, from 1 to 127; -1 (the
-   * default) means 15.
+   * default) means 15, or the system's default if `tcpKeepalive` is 1.
    *
    * C: `ZMQ_TCP_KEEPALIVE_CNT`
    */
   tcpKeepaliveCount: number
   /**
    * How long a connection must be idle before the first keepalive probe, in seconds from 1 to 32767; -1 (the
-   * default) means 60.
+   * default) means 60, or the system's default if `tcpKeepalive` is 1.
    *
    * C: `ZMQ_TCP_KEEPALIVE_IDLE`
    */
   tcpKeepaliveIdle: number
   /**
-   * The time between two keepalive probes, in seconds from 1 to 32767; -1 (the default) means 60.
+   * The time between two keepalive probes, in seconds from 1 to 32767; -1 (the default) means 60, or the
+   * system's default if `tcpKeepalive` is 1.
    *
    * C: `ZMQ_TCP_KEEPALIVE_INTVL`
    */
@@ -102,7 +103,8 @@ export interface TransportOptions {
    */
   loopbackFastPath: boolean
   /**
-   * The multicast data rate in kilobits per second, up to 2147483; 100 by default.
+   * The data rate of multicast transports such as PGM, in kilobits per second, up to 2147483; 100 by default.
+   * czmq's own libzmq lacks PGM.
    *
    * C: `ZMQ_RATE`
    */

@@ -107,10 +107,11 @@ export interface SecurityOptions {
   gssapiServicePrincipalNameType: PrincipalNameType
   /**
    * A name for this socket, of up to 255 bytes. One authenticator checks the clients of all sockets in a
-   * context, and tells the sockets apart by this name. If the socket has no security mechanism, its clients
-   * are checked only if it has a name. If the authenticator restricts the clients' IP addresses, but such a
-   * socket should accept all addresses, assign `''`. It is `null` by default, but once you have set a name,
-   * you cannot go back to `null`.
+   * context, and tells the sockets apart by this name. A socket with neither a name nor a security mechanism
+   * skips the authenticator. So if the authenticator restricts the clients' IP addresses, binding such a
+   * socket to a TCP or WebSocket endpoint fails with `ENOTSUP`. To avoid the error, give the socket a name,
+   * or assign `''` to confirm that it should accept all addresses. The default is `null`, but once you have
+   * set a name, you cannot go back to `null`.
    *
    * C: `ZMQ_ZAP_DOMAIN`
    */
@@ -118,8 +119,8 @@ export interface SecurityOptions {
   /** The setter also accepts bytes. */
   set zapDomain(value: string | Uint8Array | null)
   /**
-   * Whether the server refuses all clients while its context has no authenticator; `false` by default. This
-   * works only together with a {@link zapDomain}, so `bind` and `connect` fail if the server has none.
+   * Whether the server refuses all clients while its context has no authenticator; `false` by default. With
+   * `true`, the server also needs a {@link zapDomain}, or else `bind` and `connect` fail.
    *
    * C: `ZMQ_ZAP_ENFORCE_DOMAIN`
    */

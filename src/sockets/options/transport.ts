@@ -152,15 +152,15 @@ export interface TransportOptions {
    */
   vmciConnectTimeout: number
   /**
-   * The maximum number of bytes that libzmq reads from the network at once. The default is 8192. If you keep
-   * it, libzmq reads more at once while much data is waiting. Draft.
+   * How many bytes libzmq reads from the network at once. With 8192 (the default), czmq's own libzmq switches
+   * to larger reads while much data is waiting. Any other value stays fixed. Draft.
    *
    * C: `ZMQ_IN_BATCH_SIZE`
    */
   inBatchSize: number
   /**
-   * The maximum number of bytes that libzmq writes to the network at once. The default is 8192. If you keep it,
-   * libzmq on Linux writes more at once while many messages are queued. Draft.
+   * How many bytes libzmq collects for one write to the network. With 8192 (the default), czmq's own libzmq
+   * on Linux switches to larger writes while many messages are queued. Any other value stays fixed. Draft.
    *
    * C: `ZMQ_OUT_BATCH_SIZE`
    */

@@ -1,5 +1,5 @@
 import { escapeControls } from '../../packages/shared/src/terminal.ts'
-import { capability, type Event, type Socket } from '../index.ts'
+import type { Event } from '../index.ts'
 import { catchSignals, interruption } from './ending.ts'
 import { type EndpointOptions, type Endpoints, resolveEndpoints } from './opening.ts'
 import { printLine, printNotice } from './output.ts'
@@ -37,7 +37,8 @@ export async function monitor(endpoints: readonly string[], options: MonitorOpti
   const { events } = socket
   try {
     socket.linger = 0
-    if (type === 'push') declareAsMonitor(socket)
+    // Without this property, a `Pull` would wait for the monitor's end mark, and fail when the monitor leaves
+    if (type === 'push') socket.metadata = 'X-Monitor:1'
     if (options.maxMessageSize !== undefined) socket.maxMessageSize = options.maxMessageSize
     await applySecurity(socket, options)
     await attach(socket, targets)
@@ -53,12 +54,6 @@ export async function monitor(endpoints: readonly string[], options: MonitorOpti
   } finally {
     socket.close()
   }
-}
-
-/** Tells a `Pull` that this peer is no sender. The `Pull` would otherwise wait for its end mark, and fail when it leaves. */
-function declareAsMonitor(socket: Socket): void {
-  // A system's libzmq has this option only if it was built with drafts
-  if (capability.draft) socket.metadata = 'X-Monitor:1'
 }
 
 async function attach(

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
+import { itOnLinux } from '../helpers/linux.ts'
 import { describePatched } from '../helpers/patched.ts'
-import { czmq, killRunningCommands, runCommand } from './command.ts'
+import { skipWithout } from '../helpers/skip.ts'
+import { Command, czmq, killRunningCommands, runCommand } from './command.ts'
 
 describePatched('czmq pull --senders', () => {
   afterEach(killRunningCommands)
@@ -36,6 +38,21 @@ describePatched('czmq pull --senders', () => {
     for (const monitor of [leaving, staying]) await monitor.prints(/Z handshake /)
     leaving.child.kill('SIGINT')
     await leaving.ended()
+
+    assert.equal((await runCommand('push', address, '--message', 'one')).code, 0)
+    const { code, stdout, stderr } = await pull.ended()
+    assert.deepEqual([code, stdout], [0, 'one\n'], stderr)
+  })
+
+  itOnLinux("does not count a monitor that uses the system's libzmq", async function (this: Mocha.Context) {
+    const env = { CZMQ_LIBRARY: 'system' }
+    const info = await new Command(['info'], undefined, env).ended()
+    if (info.code !== 0) skipWithout(this, "the system's libczmq")
+
+    const pull = czmq('pull', 'tcp://127.0.0.1:*', '--senders', '1')
+    const address = await pull.endpoint()
+    const monitor = new Command(['monitor', address, '--type', 'push'], undefined, env)
+    await monitor.prints(/Z handshake /)
 
     assert.equal((await runCommand('push', address, '--message', 'one')).code, 0)
     const { code, stdout, stderr } = await pull.ended()

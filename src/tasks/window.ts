@@ -30,11 +30,13 @@ export class SendWindow {
   }
 
   /**
-   * While replies are quick, a batch of several tasks counts as a full one. When few tasks wait, as at the start of
-   * a map, they would otherwise go to all workers one by one.
+   * A long map begins with few tasks, which would go to all workers one by one. So its batches of several tasks
+   * count as full ones, for as long as the replies are quick.
    */
   add(batch: Batch): void {
-    const share = batch.sent > 1 && !this.#isStalled ? batch.link.pace.batchSize : batch.sent
+    const { sent, link, tasks } = batch
+    const countsAsFull = sent > 1 && !this.#isStalled && tasks[0]?.owner.canFillWindow
+    const share = countsAsFull ? link.pace.batchSize : sent
     this.#shares.set(batch, share)
     this.#taskCount += share
   }

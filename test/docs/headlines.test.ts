@@ -18,7 +18,6 @@ const isFaster = (ratio: number) => ratio > 1.2
 const isBetween = (low: number, high: number) => (ratio: number) => ratio >= low && ratio <= high
 const isClose = isBetween(0.7, 1.4)
 const isSlower = (ratio: number) => ratio < 1
-const isSomewhatSlower = (ratio: number) => isSlower(ratio) && isClose(ratio)
 
 const CLAIMS: [page: string, words: string, ratio: Cell, holds: (ratio: number) => boolean][] = [
   ['README.md', 'For 1 MiB, the two are close', zeromq('both-ends', '1 MiB'), isClose],
@@ -33,7 +32,7 @@ const CLAIMS: [page: string, words: string, ratio: Cell, holds: (ratio: number) 
   [COMPARISON, 'Its streams and binary data are at least twice', capnWeb('stream items'), isTwice],
   [COMPARISON, 'binary data are at least twice', capnWeb('attachments of 1 MiB, 8 in flight'), isTwice],
   [COMPARISON, 'has piscina ahead', SEQUENTIAL_TASKS, isSlower],
-  [COMPARISON, 'it is [somewhat slower]', QUEUE, isSomewhatSlower],
+  [COMPARISON, "[several times BullMQ's rate]", QUEUE, isSeveral],
 ]
 
 describe('the published benchmark results', () => {

@@ -3,10 +3,10 @@ import { isPatched } from './patched.ts'
 /** The exit code that replaces 0 after a `Push` has discarded messages. A system's libzmq keeps no account of them. */
 export const LOSS_CODE: number = isPatched ? 1 : 0
 
-/** Matches all of stderr after one loss. If the loss has preceded the exit, the exit repeats its cause. */
-export function matchLoss(cause: string): RegExp {
+/** Matches all of stderr after one loss. If the loss has preceded the exit, the exit repeats its cause, but no advice. */
+export function matchLoss(cause: string, advice = ''): RegExp {
   return new RegExp(
-    `^czmq: queued messages were discarded, because ${cause}.*\\n(czmq: this process fails: .* because ${cause}.*\\n)?$`,
+    `^czmq: queued messages were discarded, because ${cause}.*${advice}.*\\n(czmq: this process fails: .* because ${cause}.*\\n)?$`,
   )
 }
 

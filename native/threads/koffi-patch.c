@@ -1,4 +1,4 @@
-//  Works around a bug of koffi 3.5.1 in worker threads.
+//  Works around a bug of koffi 3.6.0 in worker threads.
 //
 //      patchKoffi (own: string, usual: string, musl: string)
 //          call it in a worker before koffi is loaded; the arguments are the paths of this addon, of

@@ -1,6 +1,7 @@
 // Benchmarks czmq: `npm run benchmark`.
 
 import { findPyzmq } from './contestants.ts'
+import { measureFeatures } from './features/index.ts'
 import { measureFlood, measureRoundTripsBesideFlood } from './flood.ts'
 import { measureFrames } from './frames.ts'
 import { measureImportParts, measureImportTime } from './import-time.ts'
@@ -55,6 +56,7 @@ await runCommand({
     import: measureImportTime,
     'import-parts': measureImportParts,
     packages: measurePackageStart,
+    features: measureFeatures,
     costs: measureMessageCosts,
     'round-trip-costs': measureRoundTripCosts,
   },

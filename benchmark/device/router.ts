@@ -65,6 +65,9 @@ class Session {
     if (line === 'show running-config') this.#socket.write(configuration())
     if (command === 'megabytes')
       for (let each = 0; each < Number(number); each++) this.#socket.write(MEGABYTE)
+    if (line === 'configure terminal') this.#prompt = 'sw1(config)#'
+    if (command === 'interface') this.#prompt = 'sw1(config-if)#'
+    if (line === 'end') this.#prompt = 'sw1#'
     if (command === 'exit') this.#socket.end()
     else if (command === 'enable' && this.#prompt.endsWith('>')) this.#ask('enable')
     else this.#socket.write(this.#prompt)

@@ -108,10 +108,10 @@ export interface SecurityOptions {
   /**
    * A name for this socket, of up to 255 bytes. One authenticator checks the clients of all sockets in a
    * context, and tells the sockets apart by this name. A socket with neither a name nor a security mechanism
-   * skips the authenticator. So if the authenticator restricts the clients' IP addresses, binding such a
-   * socket to a TCP or WebSocket endpoint fails with `ENOTSUP`. To avoid the error, give the socket a name,
-   * or assign `''` to confirm that it should accept all addresses. The default is `null`, but once you have
-   * set a name, you cannot go back to `null`.
+   * never asks the authenticator, and so would ignore the authenticator's rules for IP addresses. If there
+   * are such rules, czmq therefore refuses to bind that socket to a TCP or WebSocket endpoint, with
+   * `ENOTSUP`. To avoid the error, give the socket a name, or assign `''` to confirm that it should accept
+   * all addresses. The default is `null`, but once you have set a name, you cannot go back to `null`.
    *
    * C: `ZMQ_ZAP_DOMAIN`
    */

@@ -166,8 +166,8 @@ export interface TransportOptions {
    */
   outBatchSize: number
   /**
-   * How long the system polls the network device for data, in microseconds; 0 (the default) disables it.
-   * Draft.
+   * How long the operating system keeps checking the network device when no data has arrived yet, in
+   * microseconds. That can lower latency, and costs CPU time. 0 (the default) disables it. Draft.
    *
    * C: `ZMQ_BUSY_POLL`
    */

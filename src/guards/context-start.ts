@@ -1,4 +1,5 @@
 import { CzmqError } from '../common/errors.ts'
+import type { ContextStartup } from '../raw/compat/context-startup.ts'
 import * as zmq from '../raw/generated/constants.ts'
 
 /**
@@ -17,29 +18,17 @@ const STARTUP_OPTIONS: ReadonlyMap<number, string> = new Map([
   [zmq.THREAD_NAME_PREFIX, 'the option THREAD_NAME_PREFIX'],
 ])
 
-/** The handles of contexts whose threads have started. */
-const startedContexts = new WeakSet<object>()
-
-/** Records that a socket was created in a context. */
-export function noteStarted(context: object): void {
-  startedContexts.add(context)
-}
-
-/** Whether this thread has created a socket in the context. */
-export function hasStarted(context: object): boolean {
-  return startedContexts.has(context)
-}
-
 /**
- * Rejects a context option that cannot be changed after the first socket was created.
+ * Rejects a context option that cannot be changed after the first socket was created. Several threads may run the
+ * same code, so an option may be set again to the value that it has.
  *
  * @throws {@link CzmqError} `EBUSY`
  */
-export function refuseLateSetting(context: object, option: number): void {
+export function refuseLateSetting(startup: ContextStartup, option: number, value: number): void {
   const name = STARTUP_OPTIONS.get(option)
-  if (name === undefined || !hasStarted(context)) return
+  if (name === undefined || !startup.hasStarted || startup.hasOption(option, value)) return
   throw new CzmqError(
     'EBUSY',
-    `EBUSY: ${name} of a context can only be set before its first socket is created. Set it first, or create a new Context`,
+    `EBUSY: ${name} of a context can only be set before its first socket or authenticator is created, in any thread. Set it first, or create a new Context`,
   )
 }

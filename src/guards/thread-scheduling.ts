@@ -1,4 +1,5 @@
 import { CzmqError, errnoName, invalidValue } from '../common/errors.ts'
+import type { ContextStartup } from '../raw/compat/context-startup.ts'
 import {
   THREAD_AFFINITY_CPU_ADD,
   THREAD_AFFINITY_CPU_REMOVE,
@@ -6,7 +7,6 @@ import {
   THREAD_SCHED_POLICY,
 } from '../raw/generated/constants.ts'
 import { isSchedulingPolicy, probeAffinity, probeScheduling } from '../raw/system/privileges.ts'
-import { hasStarted } from './context-start.ts'
 
 /**
  * The scheduling options of a context's threads. libzmq applies them when the first socket is created, and
@@ -43,9 +43,9 @@ export function noteScheduling(context: object, option: number, value: number): 
  *
  * @throws {@link CzmqError} `EPERM`, `EINVAL`
  */
-export function refuseScheduling(context: object): void {
+export function refuseScheduling(context: object, startup: ContextStartup): void {
   const known = schedulingByContext.get(context)
-  if (!known || hasStarted(context)) return
+  if (!known || startup.hasStarted) return
   const errno = probeScheduling(known.policy, known.priority)
   if (errno !== 0) throw createSchedulingError(errno, 'threadPriority and threadSchedulingPolicy')
   const unusable = known.processors.size > 0 ? probeAffinity(known.processors) : 0

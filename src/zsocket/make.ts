@@ -1,5 +1,4 @@
 import { releaseWatchIfCrowded } from '../endpoints/handshake-watch.ts'
-import { noteStarted } from '../guards/context-start.ts'
 import { failure } from '../guards/failure.ts'
 import { refuseScheduling } from '../guards/thread-scheduling.ts'
 import { adopt, pointerOf } from '../handles/handle.ts'
@@ -19,11 +18,10 @@ import { type Zctx, zctxKind } from '../zctx/kind.ts'
  */
 export function createSocket(context: Zctx, type: number): Zsocket {
   const self = cast<'zctx_t'>(pointerOf(zctxKind, context, 'context'))
-  refuseScheduling(context)
+  refuseScheduling(context, contextOf(self).startup)
   releaseWatchIfCrowded()
   const pointer = isGlobalZctx(self) ? createGlobal(self, type) : C.zsocket_new(self, type)
   if (!pointer) throw failure('zmq_socket')
-  noteStarted(context)
   registerSocket(pointer, isGlobalZctx(self) ? null : contextOf(self))
   setSubscriptionDefaults(pointer, type)
   return adopt(zsocketKind, pointer, context)

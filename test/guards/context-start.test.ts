@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
-import { Context, Push, zmq, zsocket } from '../../src/index.ts'
+import { Authenticator, Context, Push, zmq, zsocket } from '../../src/index.ts'
+import { runChild } from '../helpers/child.ts'
 
 /** Sets options by their number in C. */
 class Numbered extends Context {
@@ -21,6 +22,19 @@ describe('startup options of a context', () => {
       )
     })
   }
+
+  it('throw EBUSY after an authenticator was created', () => {
+    using context = new Context()
+    using _authenticator = new Authenticator({ context })
+    assert.throws(() => Object.assign(context, { maxSockets: 2000 }), { code: 'EBUSY' })
+  })
+
+  it('throw EBUSY after another thread has created a socket, unless they keep their values', async () => {
+    const { stdout, stderr } = await runChild('test/guards/children/context-start.ts')
+    const [changed, repeated] = JSON.parse(stdout || assert.fail(stderr)) as string[][]
+    assert.deepEqual(changed, ['EBUSY', 'EBUSY', 'EBUSY', 'EBUSY'])
+    assert.deepEqual(repeated, ['set', 'set', 'set'])
+  })
 
   it('keep their values when a change throws EBUSY', () => {
     using context = new Numbered({ maxSockets: 3 })

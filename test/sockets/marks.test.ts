@@ -90,7 +90,8 @@ describePatched('the mark of a Push', () => {
       await pull.receive()
       await push.end()
       source.end('second')
-      await Promise.all([writing, assert.rejects(Array.fromAsync(pull), RESET)])
+      const advice = /must also await its sendMany and its streams before it calls end/
+      await Promise.all([writing, assert.rejects(Array.fromAsync(pull), { ...RESET, message: advice })])
     })
 
   it('is sent if the program ends both a stream with autoClose and its socket', async () => {

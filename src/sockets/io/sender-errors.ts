@@ -22,6 +22,7 @@ export function lostSenderError(core: Core): CzmqError {
     'ECONNRESET',
     `ECONNRESET: ${describeSocket(core)} may lack messages, because ${sender} has left before its end. ` +
       "Look at that sender's output: it has failed, has lost its connection, or does not call end(). " +
+      'A sender must also await its sendMany and its streams before it calls end(). ' +
       'Set endOnLeave only for senders that never call end(), such as other libraries, because a crash then counts as an end',
   )
 }

@@ -7,6 +7,7 @@ import os
 import sys
 from itertools import islice
 
+from . import state
 from .protocol import MAX_SAFE_INTEGER, SerializationError
 from .sources import SOURCE_PREFIX
 from .state import format_install_advice
@@ -36,7 +37,7 @@ def describe(error: BaseException, depth: int = 0) -> dict[str, Any]:
         message = str(error)
     except BaseException:
         message = '(this error could not be converted to a string)'
-    advice = format_import_advice(error.name) if isinstance(error, ModuleNotFoundError) and error.name else ''
+    advice = format_advice(error)
     message += advice
     name = 'TypeError' if isinstance(error, SerializationError) else type(error).__name__
     result: dict[str, Any] = {'type': name, 'message': message}
@@ -84,6 +85,14 @@ def summarise(value: Any, depth: int) -> Any:
     text = value.decode(errors='backslashreplace') if isinstance(value, bytes) else str(value)
     half = MAX_FIELD_LENGTH // 2
     return text if len(text) <= MAX_FIELD_LENGTH else f'{text[:half]}…{text[-half:]}'
+
+
+def format_advice(error: BaseException) -> str:
+    if isinstance(error, ModuleNotFoundError) and error.name:
+        return format_import_advice(error.name)
+    if isinstance(error, FileNotFoundError):
+        return str(state.engine.installed.format_advice(error))
+    return ''
 
 
 def format_import_advice(module: str) -> str:

@@ -7,7 +7,7 @@ import { describeWithC } from '../helpers/tools.ts'
 
 const ROOT = realpathSync(join(import.meta.dirname, '../..'))
 const SCRIPT = join(ROOT, 'scripts/install.mjs')
-const NPM_OPTIONS = ['--prefer-offline', '--no-audit', '--no-fund', '--ignore-scripts']
+const NPM_OPTIONS = ['--no-audit', '--no-fund', '--ignore-scripts']
 const PRINT_ADDON = "require('czmq').library.addon?.path"
 const NATIVE = `native-${process.platform}-${process.arch}`
 

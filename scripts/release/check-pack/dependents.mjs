@@ -10,7 +10,7 @@ import { findNpmScript } from './isolation.mjs'
 
 /** @typedef {import('../pack/tarballs.mjs').Tarball} Tarball */
 
-const NPM_OPTIONS = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline']
+const NPM_OPTIONS = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
 /** Debian's Python, which has the package python3-jupyter-client. */
 const DEBIAN_PYTHON = '/usr/bin/python3'
 /**

@@ -24,7 +24,7 @@ export function testGitInstallation(machine) {
   using temporary = mkdtempDisposableSync(join(tmpdir(), 'czmq-from-git-'))
   const folder = temporary.path
   writeFileSync(join(folder, 'package.json'), '{}')
-  const options = ['--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline', '--allow-git=root']
+  const options = ['--no-audit', '--no-fund', '--loglevel=error', '--allow-git=root']
   withTools(folder, [findNpmScript(machine), 'install', ...options, `git+${pathToFileURL(machine.project)}`])
   testFirstProgram(withoutTools, folder)
   const files = withoutTools(folder, ['-p', PRINT_LOADED_PATHS]).split('\n', 2)

@@ -9,7 +9,7 @@ import { findNpmScript } from './isolation.mjs'
 
 /** @typedef {import('../pack/tarballs.mjs').Tarball} Tarball */
 
-const NPM_OPTIONS = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline']
+const NPM_OPTIONS = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
 
 /** @param {Tarball} tarball */
 export function isNative({ name }) {

@@ -11,7 +11,7 @@ import { findNpmScript } from './isolation.mjs'
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {import('./isolation.mjs').NodeRunner} NodeRunner */
 
-const NPM_OPTIONS = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline']
+const NPM_OPTIONS = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
 const programs = ['nestjs/dist/main.js', 'openapi/service.js', 'opentelemetry.js']
 
 /**

@@ -35,7 +35,7 @@ export function installProject(machine) {
   const packed = packTarballs(machine, [targetOf('win32-x64')])
   const folder = createEmptyProject()
   const { ssh2 } = JSON.parse(readFileSync(join(machine.project, 'package.json'), 'utf8')).devDependencies
-  const options = ['--prefix', folder, '--os=win32', '--cpu=x64', '--force', '--prefer-offline']
+  const options = ['--prefix', folder, '--os=win32', '--cpu=x64', '--force']
   runNpm(machine, [...INSTALL_ARGS, ...options, ...packed.map(({ file }) => file), `ssh2@${ssh2}`])
   const own = packed.filter(({ name }) => /^czmq$|native/.test(name)).map(({ file }) => file)
   return {

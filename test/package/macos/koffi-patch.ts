@@ -22,7 +22,7 @@ function mapSegments(file: Buffer): Buffer {
 
 function fetchKoffi(arch: string, folder: string): string {
   const name = `@koromix/koffi-darwin-${arch}`
-  const options = ['--force', '--ignore-scripts', '--no-audit', '--prefer-offline', '--loglevel=error']
+  const options = ['--force', '--ignore-scripts', '--no-audit', '--loglevel=error']
   execFileSync('npm', ['install', '--prefix', folder, ...options, `${name}@${koffi.version}`])
   return join(folder, 'node_modules', name, `darwin_${arch}/koffi.node`)
 }

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { publish, updateQuotes } from '../pages/publish.ts'
+import { publish, updateChart } from '../pages/publish.ts'
 import { findResults, readPage } from '../pages/results.ts'
 import { describeConditions, describeLibrary, describeSystemLibrary, hasChangedCode } from './conditions.ts'
 import { preferNativePackage, usesNativePackage } from './library.ts'
@@ -96,7 +96,7 @@ export async function runCommand(suite: Suite): Promise<void> {
     console.error(`${String(error)}\nArguments: ${USAGE}\nNames: ${Object.keys(suite.benchmarks).join(' ')}`)
     process.exit(2)
   }
-  if (!names) return updateQuotes()
+  if (!names) return updateChart()
   process
     .on('exit', stopPrograms)
     .on('SIGINT', () => process.exit(130))

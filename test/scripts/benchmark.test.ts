@@ -2,7 +2,6 @@ import assert from 'node:assert/strict'
 import { compareJobs, compareRates, type Runner, warmUp } from '../../benchmark/method/compare.ts'
 import { createRunner, start } from '../../benchmark/method/programs.ts'
 import { formatRatio, formatValue, pick } from '../../benchmark/method/tables.ts'
-import { describeRatios } from '../../benchmark/pages/headlines.ts'
 import { findResults, replaceResults } from '../../benchmark/pages/results.ts'
 
 describe('the method of the benchmarks', () => {
@@ -65,8 +64,6 @@ describe('the method of the benchmarks', () => {
     assert.equal(formatValue([624_303, 550_000, 700_000]), '620,000 ±13%')
     assert.equal(formatRatio([57, 104, 61], [10, 20, 10]), '5.7 (5.2–6.1)')
     assert.equal(formatRatio([57], []), '—')
-    assert.equal(describeRatios([5.7, 1.7, 7.5]), '1.7 to 7')
-    assert.equal(describeRatios([6.7, 6.1]), 'about 6')
   })
 
   it('replaces only the named results of a page', () => {

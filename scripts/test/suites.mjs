@@ -38,7 +38,7 @@ const EVERYDAY_SUITES = {
   },
   heavy: {
     purpose: 'the files in test/heavy.txt, and all rounds of the tests that quick shortens',
-    minutes: 4,
+    minutes: 5,
     files: listHeavyTests,
   },
   long: {

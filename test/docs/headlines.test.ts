@@ -40,7 +40,7 @@ const CLAIMS: Claim[] = [
     [page, 'at least 1.5 times the rate', grpc('sequential calls, idle cores'), isAtLeast(1.5)],
     [page, 'at least 7 times its rate', grpc('64 calls in flight'), isAtLeast(7)],
   ]),
-  ['README.md', 'For 1 MiB, the two are close', zeromq('both-ends', '1 MiB'), isClose],
+  ['README.md', 'messages of 1 MiB, the two are close', zeromq('both-ends', '1 MiB'), isClose],
   ['README.md', 'Round trips are faster', zeromq('round-trip', 'czmq'), isFaster],
   ['README.md', 'about as fast if all cores are busy', zeromq('round-trip-busy', 'REQ/REP'), isClose],
   ['README.md', 'creates sockets faster', zeromq('ordinary', 'new socket, connect and close'), isSlower],
